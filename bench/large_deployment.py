@@ -22,7 +22,7 @@ def for_each(count: int, act: Callable[[int], Any]) -> list[Any]:
 
 def fill(program: str, folder: str) -> str:
     """Returns the ARN of the key that has the grants."""
-    run(program, folder, "iam", "api", "enable")
+    run(program, folder, "iam", "enable")
     run(folder, "app", "create", "team7", "--kms-only", "--out", f"{folder}.bundle")
     variables = subprocess.run(["bash", "-c", '. "$0/env" && env -0', folder], check=True, text=True, stdout=subprocess.PIPE).stdout
     os.environ.update(line.split("=", 1) for line in variables.split("\0") if line)

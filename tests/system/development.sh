@@ -64,7 +64,7 @@ serves_https() {
 roles() {
     local id secret token
     echo '{"Statement":{"Effect":"Allow","Principal":{"AWS":"000000000000"},"Action":"sts:AssumeRole"}}' >trust.json
-    strongroom iam role create --dir "$dir" reader --trust-policy trust.json || return
+    strongroom iam role create --dir "$dir" reader --trust-policy-file trust.json || return
     read -r id secret token < <(AWS_SESSION_TOKEN=testing as testing testing sts assume-role --role-arn arn:aws:iam::000000000000:role/reader \
         --role-session-name test --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]')
     AWS_SESSION_TOKEN=$token refused AccessDenied as "$id" "$secret" kms list-keys
@@ -98,7 +98,7 @@ keeps_data() {
 }
 
 stays_development() {
-    strongroom backup create --dir kept --out dev.backup && refused 'development mode' strongroom hsm set-root-of-trust --dir kept --root-of-trust passphrase &&
+    strongroom backup create --dir kept --out dev.backup && refused 'development mode' strongroom root-of-trust set passphrase --dir kept &&
         strongroom stop --dir kept && wait "$pid" && rm kept/development.json &&
         refused 'development mode' strongroom up --dir kept && refused 'development mode' strongroom quickstart --dir kept &&
         refused 'development mode' strongroom init --dir kept &&

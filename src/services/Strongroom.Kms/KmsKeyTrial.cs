@@ -12,7 +12,7 @@ namespace Strongroom.Kms;
 /// </summary>
 public static class KmsKeyTrial
 {
-    private static readonly byte[] Message = "strongroom backup test"u8.ToArray();
+    private static readonly byte[] Message = "strongroom backup verify"u8.ToArray();
 
     /// <summary>Verifies all records, and uses the oldest suitable key. The parameters are those of <see cref="KmsSetup"/>.</summary>
     /// <returns>The key's ARN. Null if the KMS has no keys.</returns>

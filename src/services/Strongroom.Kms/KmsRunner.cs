@@ -51,7 +51,7 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
                 }
                 else
                 {
-                    availability.Outage = new("the deployment has no KMS; strongroom kms create makes it");
+                    availability.Outage = new("the deployment has no KMS; strongroom kms enable makes it");
                 }
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)

@@ -20,7 +20,7 @@ public sealed class KmsServer : IKmipService, IDisposable
     /// <summary>Why a server does not serve after admins have withdrawn it, or after they have accepted a store from before its enrolment.</summary>
     public const string NotEnrolled =
         "this KMS server was withdrawn, or is not enrolled in its cluster. If `strongroom kms server list` still lists it, run `strongroom kms rotate`. "
-        + "Otherwise, run: strongroom kms create";
+        + "Otherwise, run: strongroom kms enable";
 
     /// <summary>Why a server does not serve a copy of its records from another time than its cluster.</summary>
     public const string KeyMissing =

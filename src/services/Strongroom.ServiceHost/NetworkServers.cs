@@ -188,11 +188,7 @@ internal sealed class NetworkServers : IDisposable
                 .Issuers.ListFailures()
                 .Select(failed => new ReportedFinding(FindingKind.IssuerFailing.Code, failed.Arn, Printable.Text(failed.Text)));
             var policies = _kms.UndonePolicies.Take(MaxUndonePolicies).Select(DescribeUndonePolicy);
-            return state with
-            {
-                Trouble = _loops.Trouble ?? state.Trouble,
-                Findings = [.. state.Findings, .. _trail.Findings, .. issuers, .. policies],
-            };
+            return state with { Trouble = _loops.Trouble ?? state.Trouble, Findings = [.. state.Findings, .. _trail.Findings, .. issuers, .. policies] };
         }
         catch (RefusalException) when (_loops.Trouble is { } trouble)
         {

@@ -75,6 +75,9 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
             [] => throw VaultRefusal.NotFound,
             var found when !VaultSecret.AreDifferent(found) => found[0],
             var found => Array.Find(found, secret => secret.Machine == token.Machine)
-                ?? throw new VaultRefusal(StatusCodes.Status409Conflict, $"several machines had different secrets at {path}. See: strongroom vault list"),
+                ?? throw new VaultRefusal(
+                    StatusCodes.Status409Conflict,
+                    $"several machines had different secrets at {path}. See: strongroom vault secret list"
+                ),
         };
 }

@@ -26,7 +26,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
     public async Task EnableAsync(Func<ConsoleSettings, ConsoleSettings> change, CancellationToken cancel)
     {
         var endpoint = new EndpointFiles(layout).Read()
-            ?? throw new RefusalException($"The console needs an endpoint, and {layout.Root} has none yet.", OwnCommand.In(layout, "endpoint create"));
+            ?? throw new RefusalException($"The console needs an endpoint, and {layout.Root} has none yet.", OwnCommand.In(layout, "endpoint enable"));
         var present = Find();
         var settings = change(present ?? ConsoleFiles.Default(endpoint));
         settings.RequireValid();

@@ -160,7 +160,7 @@ def test_deletion_names_the_roles_that_trust_the_application(operator: Operator)
     account = operator.create_key("of-the-role").split(":")[4]
     trust = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"AWS": f"arn:aws:iam::{account}:user/trusted"}}]}
     (operator.folder / "trust.json").write_text(json.dumps(trust))
-    operator.run("iam", "role", "create", "--role", "trusting", "--trust-policy", "trust.json")
+    operator.run("iam", "role", "create", "--role", "trusting", "--trust-policy-file", "trust.json")
 
     assert "the role trusting" in operator.refusal("app", "delete", "trusted")
 

@@ -72,7 +72,7 @@ set -a
     KEY=$(call kms TrentService.CreateKey '{"MultiRegion": true}' | jq -r .KeyMetadata.KeyId)
     WEB=$(strongroom iam access-key list --json | grep -oP 'AKIA\w+' | grep -vx "$AWS_ACCESS_KEY_ID")
     strongroom kmip enable >said
-    approved iam role create --role job --trust-policy trust.json
+    approved iam role create --role job --trust-policy-file trust.json
     approved kmip create-client --user admin --name db --out db
     OBJECT=$(strongroom kmip object create first --client db | grep -oE -m 1 '[0-9a-f-]{32,}')
 }
@@ -93,7 +93,7 @@ openssl x509 -req -in cluster.csr -CA vault/ca/customerCA.crt -CAkey vault/ca/cu
 protections >before
 /usr/bin/python3 "$here/call_control_plane.py" "$1/control-plane.sock" "$CLUSTER" ./*.secret | tee -a wrong
 run_part serving
-approved iam api enable
+approved iam enable
 /usr/bin/python3 "$here/call_as_persons.py" | tee -a wrong
 protections | diff before - | tee -a wrong || true
 

@@ -25,10 +25,10 @@ iam access-key enable $web
 iam policy create all --user mallory --policy-file Allow.json
 iam policy delete stop --user web
 iam group add all --user mallory
-iam role create open --trust-policy trust.json
+iam role create open --trust-policy-file trust.json
 vault token create mine --user web
 kmip client create mine --user web --out mine
-endpoint proxies set 10.0.0.1
+endpoint proxy-protocol set 10.0.0.1
 console login --user admin
 END
 strongroom approve --key vault/admins/alice.key --key-passphrase-file alice.secret >said 2>&1 || true
@@ -93,9 +93,9 @@ mapfile -t options < <(grep -oP '\d{4}-\d{4}-\d{4}' said | sed 's/^/--reject=/')
 strongroom approve --key vault/admins/alice.key --key-passphrase-file alice.secret "${options[@]}" >said
 
 echo "the console's proxies and single sign-on need approvals"
-refused 'waits for 2' strongroom iam role create open --trust-policy trust.json
+refused 'waits for 2' strongroom iam role create open --trust-policy-file trust.json
 approve alice bob
-strongroom iam role create open --trust-policy trust.json >said
+strongroom iam role create open --trust-policy-file trust.json >said
 for change in 'enable --proxy 127.0.0.1' "oidc --issuer $AWS_ENDPOINT_URL --client-id console --role staff=open"; do
     read -ra words <<<"$change"
     refused 'waits for 2' strongroom console "${words[@]}"
@@ -109,9 +109,9 @@ strongroom console enable --proxy '' >said
 refused 'waits for 2' strongroom console enable --proxy 127.0.0.1
 
 echo "the IAM API needs the same approvals"
-refused 'waits for 2' strongroom iam api enable
+refused 'waits for 2' strongroom iam enable
 approve alice bob
-strongroom iam api enable >said
+strongroom iam enable >said
 refused 'AccessDenied.*waits for 2' /usr/bin/python3 -c 'import boto3, os
 boto3.client("iam", endpoint_url=os.environ["AWS_ENDPOINT_URL"]).create_access_key(UserName="mallory")'
 

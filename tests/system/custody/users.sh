@@ -99,7 +99,7 @@ identities() {
 every_call() { # of the XKS proxy, Vault's API and KMIP. persons.sh tries the other APIs
     local path token sent
     cloudhsm-cli key generate-symmetric aes --label a --key-length-bytes 32 --attributes encrypt=true decrypt=true &&
-        strongroom xks store create team --hsm-key a >xks.json && token=$(strongroom vault token create walk --user admin) || return
+        strongroom xks key-store create team --hsm-key a >xks.json && token=$(strongroom vault token create walk --user admin) || return
     for path in health keys/a/{metadata,encrypt,decrypt}; do
         curl -sSk --noproxy '*' --aws-sigv4 aws:amz:eu-central-1:kms-xks-proxy -H 'Content-Type: application/json' -d '{}' -o /dev/null \
             --user "$(jq -r '.. | objects | select(.RawSecretAccessKey) | "\(.AccessKeyId):\(.RawSecretAccessKey)"' xks.json)" "https://$address:8443/team/kms/xks/v1/$path" || return

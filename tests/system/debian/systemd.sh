@@ -44,7 +44,7 @@ activate() { # what docs/start/production.md describes
         strongroom cluster csr $cluster --out cluster.csr
         openssl req -x509 -newkey rsa:3072 -noenc -days 30 -subj /CN=Example -keyout ca.key -out ca.crt
         openssl x509 -req -in cluster.csr -CA ca.crt -CAkey ca.key -CAcreateserial -days 30 -out cluster.crt
-        strongroom cluster initialize $cluster --signed-cert cluster.crt --trust-anchor ca.crt
+        strongroom cluster initialize $cluster --certificate cluster.crt --trust-anchor ca.crt
         { echo '$code'; cat secret; } | strongroom cluster activate $cluster
         strongroom cluster create-user $cluster --name app --role crypto-user --password-file secret --as admin --as-password-file secret
         . $dir/env
@@ -88,7 +88,7 @@ one_user() { # the unit and the folder as earlier releases had them
     inside systemctl stop strongroom && inside sed -i -E '/_USER=|prepare-service/d; s/ strongroom-(servers|etcd).service//g' /usr/lib/systemd/system/strongroom.service &&
         inside sed -i 's|^Environment=STRONGROOM_DECRYPTED=.*|LoadCredentialEncrypted=passphrase:/etc/strongroom.cred|' /usr/lib/systemd/system/strongroom.service &&
         inside rm -r "$dir"/{servers,lent,commands} && inside chown -R strongroom: "$dir" && inside systemctl daemon-reload && inside systemctl start strongroom && eventually sign || return
-    strongroom endpoint create && strongroom kms create --as admin --as-password-file /media/vault/secret && eventually says "run as one user" strongroom doctor
+    strongroom endpoint enable && strongroom kms enable --as admin --as-password-file /media/vault/secret && eventually says "run as one user" strongroom doctor
 }
 
 new_units() { # `up` moves the servers to their own user. The lab upgrades from a release's packages

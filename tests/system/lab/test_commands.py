@@ -33,7 +33,7 @@ ONLY_READING = re.compile(
     r"status|ready|doctor|logs|help|version|config \w+|completion \w+|trail (follow|verify)|cluster certificate export|.* (list|show)"
 )
 # These need an etcd that Strongroom does not run. stories/site.py runs them.
-WITH_OWN_ETCD = {"hsm host enroll", "hsm host admit", "hsm host join"}
+WITH_OWN_ETCD = {"hsm enroll", "hsm admit", "hsm join"}
 
 
 @pytest.mark.always

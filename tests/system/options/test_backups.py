@@ -61,7 +61,7 @@ def test_move_changes_only_the_repository_of_the_given_region(partner: Folder, s
     partner.run("backup repository set first --region xx-south-1 --region-key", key_of(shared))
     before = {row["region"]: row["backups"] for row in partner.json("backup repository list")}
 
-    partner.run("backup move second --region xx-south-1", *partner.admin)
+    partner.run("backup repository move second --region xx-south-1", *partner.admin)
 
     after = {row["region"]: row["backups"] for row in partner.json("backup repository list")}
     assert after == {**before, "xx-south-1": str(tmp_path / "second")}
@@ -81,7 +81,7 @@ def test_dry_run_of_expire_deletes_no_backup(site: Folder, shared: Path) -> None
     backup = next(Path("copy").glob("backup-*.backup"))
     cluster = json.loads(backup.with_suffix(".json").read_text())["backup"]["content"]
     backup.with_suffix(".deleting").touch()
-    expire = f"backup expire --repository copy --keep-days 0 --including-last-of {cluster}"
+    expire = f"backup prune --repository copy --keep-days 0 --including-last-of {cluster}"
 
     assert f"{backup.stem} would be deleted" in site.run(expire, "--dry-run")
     assert backup.exists()
@@ -100,9 +100,9 @@ def test_expire_keeps_logs_for_the_given_days(site: Folder, shared: Path) -> Non
     Path("copy/logs", f"{site.cluster}~{log.name}~0001.log~expired").touch()
 
     for options in ("", "--keep-log-days 31"):
-        site.run(f"backup expire --repository copy {options}")
+        site.run(f"backup prune --repository copy {options}")
         assert piece.exists()
-    site.run("backup expire --repository copy --keep-log-days 29")
+    site.run("backup prune --repository copy --keep-log-days 29")
     assert not piece.exists()
 
 
@@ -116,7 +116,7 @@ def test_last_backup_of_a_lost_deployment_expires_only_on_request(partner: Folde
     Path("lost", card.name).write_text(json.dumps(content))
     shutil.copy(card.with_suffix(".backup"), "lost")
     empty.run("backup repository set lost --region", REGION, "--region-key", key_of(shared))
-    empty.run("endpoint create")
+    empty.run("endpoint enable")
     expire = f"backup repository expire --region {REGION} --cluster {partner.cluster} --yes"
     wait_for("the lost backup", lambda: card.stem in empty.run(expire, code=None))
 

@@ -33,11 +33,11 @@ def test_only_the_given_account_receives_a_key(site: Folder, partner: Folder) ->
     made = partner.json("iam access-key create --user receiver --account", account)
     in_first = {"AWS_REGION": "xx-west-3"}
     in_second = dict(in_first, AWS_ACCESS_KEY_ID=made["access_key_id"], AWS_SECRET_ACCESS_KEY=made["secret_access_key"])
-    send = f"kms key send {site.create_kms_key(MultiRegion=True)} --address-file partner.address"
+    send = f"kms key export {site.create_kms_key(MultiRegion=True)} --address-file partner.address"
 
     site.run(send, "--out", "usual.parcel")
     site.run(send, "--out", "chosen.parcel", "--account", account)
 
-    assert "AccessDenied" in partner.run("kms key receive usual.parcel", code=1, variables=in_second)
-    assert "AccessDenied" in partner.run("kms key receive chosen.parcel", code=1, variables=in_first)
-    assert f":{account}:key/" in partner.run("kms key receive chosen.parcel", variables=in_second)
+    assert "AccessDenied" in partner.run("kms key import usual.parcel", code=1, variables=in_second)
+    assert "AccessDenied" in partner.run("kms key import chosen.parcel", code=1, variables=in_first)
+    assert f":{account}:key/" in partner.run("kms key import chosen.parcel", variables=in_second)

@@ -15,7 +15,7 @@ def backup(site: Folder, tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def test_replace_endpoint_brings_the_users_of_the_backup(site: Folder, backup: Path, empty: Folder) -> None:
-    empty.run("endpoint create")
+    empty.run("endpoint enable")
     empty.run("iam user create earlier")
 
     assert "--replace-endpoint" in empty.restore(site, backup, code=1)

@@ -23,7 +23,7 @@ def trusting(site: Folder) -> ssl.SSLContext:
 def test_endpoint_serves_plain_http_on_the_given_port_for_the_given_region(empty: Folder) -> None:
     port = free_port()
 
-    empty.run("endpoint create --plain-http --region xx-west-2 --port", port)
+    empty.run("endpoint enable --plain-http --region xx-west-2 --port", port)
 
     url = urlsplit(empty.env["AWS_ENDPOINT_URL"])
     assert (url.scheme, url.port, empty.env["AWS_DEFAULT_REGION"]) == ("http", port, "xx-west-2")
@@ -44,7 +44,7 @@ def test_console_trusts_the_given_ca_and_requests_the_given_scopes(site: Folder)
     account = site.json("iam account list")[0]
     trust = {"Statement": {"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"AWS": account}}}
     Path("trust.json").write_text(json.dumps(trust))
-    site.run("iam role create staff --trust-policy trust.json")
+    site.run("iam role create staff --trust-policy-file trust.json")
     login = urljoin(site.json("console login")["url"], "/login/company")
     with web.serve() as provider:
 
@@ -89,7 +89,7 @@ def test_proxy_admits_only_the_given_clients_and_principals(site: Folder) -> Non
     enable = f"xks enable --listen {listen} --certificate proxy.crt --certificate-key proxy.key --user crypto_user"
     enable += f" --password-file {site.path}/customer/crypto_user.password"
     site.run(enable)
-    store = json.loads(site.run("xks store create --hsm-key outer"))
+    store = json.loads(site.run("xks key-store create --hsm-key outer"))
     credential = store["XksProxyAuthenticationCredential"]
     keys = Credentials(credential["AccessKeyId"], credential["RawSecretAccessKey"])
     signer = SigV4Auth(keys, "kms-xks-proxy", "eu-central-1")
@@ -116,5 +116,5 @@ def test_proxy_admits_only_the_given_clients_and_principals(site: Folder) -> Non
     wait_for("the named client", lambda: admits_only("aws"))
 
     assert status("aws", other_role) == 200
-    site.run("xks store create --principal", web_role)
+    site.run("xks key-store create --principal", web_role)
     wait_for("the named principal", lambda: [status("aws", role) for role in (web_role, other_role)] == [200, 403])

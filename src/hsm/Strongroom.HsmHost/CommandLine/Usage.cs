@@ -24,7 +24,7 @@ internal static class Usage
         strongroom-hsm create-shares --out FOLDER --holders NAME[=password|=card:FILE|=age1…],… --threshold NUMBER
             Creates a set of shares and the transcript of the ceremony.
         strongroom-hsm set-root-of-trust --state DIRECTORY [--root-of-trust TYPE] [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--external-key KEY] [--external-key-env FILE] [--shares] [--passphrase-stdin]
-            Changes the root of trust of the HSM that runs on this directory. "strongroom hsm set-root-of-trust" calls it for you.
+            Changes the root of trust of the HSM that runs on this directory. "strongroom root-of-trust set" calls it for you.
         strongroom-hsm try-external-key --state DIRECTORY [--unattended]
             Checks that the HSM's key in a device or another KMS still opens its root key. "strongroom doctor" calls it for you.
             With --unattended, a device gets only a PIN that it has accepted before, and none after it has counted a wrong one.

@@ -39,7 +39,7 @@ internal sealed class RootOfTrustSteps(
     {
         if (trust.Current is not { Described.Shares.Set: var present } || trust.Current.Kind.HasPassphrase())
         {
-            throw new NotNowException($"its root of trust is {trust.Name}, whose shares only `strongroom hsm set-root-of-trust` on its machine can set");
+            throw new NotNowException($"its root of trust is {trust.Name}, whose shares only `strongroom root-of-trust set` on its machine can set");
         }
 
         if (present.Statement != ShareSet.Parse(shareSet, "the job's set").Statement)

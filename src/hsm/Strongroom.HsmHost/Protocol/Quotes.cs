@@ -61,7 +61,7 @@ internal static class Quotes
     {
         if (hsm.Tpm() is not { } slot)
         {
-            return new Cause(Rv.FunctionRejected, "this HSM's root of trust is not a TPM; strongroom hsm set-root-of-trust changes that");
+            return new Cause(Rv.FunctionRejected, "this HSM's root of trust is not a TPM; strongroom root-of-trust set changes that");
         }
 
         if (!await QuoteLock.WaitAsync(MaxLockWait, cancel))

@@ -12,7 +12,7 @@ public sealed class Layout
     /// <summary>The name or id of the user that gets access to etcd's files. Null or empty if it names none.</summary>
     public string? EtcdUserName { get; init; }
 
-    /// <summary>The temporary folder into which <c>strongroom backup test</c> restores.</summary>
+    /// <summary>The temporary folder into which <c>strongroom backup verify</c> restores.</summary>
     internal Layout BackupTest => new(this, "backup-test");
 
     /// <summary>The folder that contains a backup's KMS until it is put into use.</summary>

@@ -36,7 +36,7 @@ internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool 
         // Every HSM's folder has the same parent, so any id gives it.
         KeptIn(Path.GetDirectoryName(layout.LostAudit(HsmId.New()))!, cluster, isRestoreTest: false);
 
-    /// <summary>Returns the logs that <c>strongroom backup test</c> has kept.</summary>
+    /// <summary>Returns the logs that <c>strongroom backup verify</c> has kept.</summary>
     public static IReadOnlyList<StoredLog> OfBackupTests(Layout layout, string cluster) => KeptIn(layout.TestedBackups, cluster, isRestoreTest: true);
 
     public IEnumerable<string> ListFiles()

@@ -49,6 +49,6 @@ internal static class SharesCommand
         Screen.Line("To create a cluster step by step instead, begin with:");
         Screen.Command(OwnCommand.Of("cluster create", "--root-of-trust", threshold > 1 ? "shares" : "tpm2", "--share-set", folder));
         Screen.Line("To give an existing cluster these shares, copy share-set.json to one of its machines, and run there:");
-        Screen.Command(OwnCommand.Of("shares replace", folder));
+        Screen.Command(OwnCommand.Of("shares rotate", folder));
     }
 }

@@ -9,7 +9,7 @@ internal static class NewHsmOptions
     private static readonly Option<string?> Module = new("--fips-module")
     {
         Description =
-            "fips.so of OpenSSL, for a cluster in FIPS mode (docs/security/fips.md); a new cluster then requires a FIPS provider. Default: that of the cluster's other HSMs on this machine. Except for `hsm host enroll`, otherwise that of `fips enable`",
+            "fips.so of OpenSSL, for a cluster in FIPS mode (docs/security/fips.md); a new cluster then requires a FIPS provider. Default: that of the cluster's other HSMs on this machine. Except for `hsm enroll`, otherwise that of `fips enable`",
         HelpName = "FILE",
     };
     private static readonly Option<string?> Config = new("--fips-config")

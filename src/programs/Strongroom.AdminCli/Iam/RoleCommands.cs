@@ -121,7 +121,7 @@ internal static class RoleCommands
         );
         foreach (var principal in role["UnknownPrincipals"].Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
-            Screen.Warning($"The trust policy names {principal}, which is not registered. Run: strongroom iam provider create");
+            Screen.Warning($"The trust policy names {principal}, which is not registered. Run: strongroom iam oidc-provider create");
         }
 
         return role["Arn"];

@@ -7,11 +7,7 @@ internal static class AddReceiverCommand
 {
     private static readonly Argument<string> Name = new("NAME") { Description = "the receiver's name in metrics and findings" };
 
-    private static readonly Option<string> To = NewOption.Required(
-        "--address",
-        "HOST:PORT for syslog over TLS, or an https URL for OTLP",
-        "ADDRESS"
-    );
+    private static readonly Option<string> To = NewOption.Required("--address", "HOST:PORT for syslog over TLS, or an https URL for OTLP", "ADDRESS");
 
     private static readonly Option<string?> Authority = new("--ca")
     {

@@ -27,13 +27,7 @@ internal static class CorsCommand
                 Origins,
                 None
             ),
-            DeploymentCommand.Create(
-                "list",
-                "List the web pages that may call the endpoint.",
-                "strongroom endpoint cors list",
-                List,
-                CommandLineOptions.Json
-            )
+            DeploymentCommand.Create("list", "List the web pages that may call the endpoint.", "strongroom endpoint cors list", List, CommandLineOptions.Json)
         );
 
     private static void Set(ParseResult parsed)

@@ -96,10 +96,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
                 // Not awaited: an attempt can wait for the TPM or the store, and the other HSMs need their passphrases meanwhile.
                 var pause = _attempts.TryGetValue(hsm.Hsm, out var last) && last.Pid == hsm.Pid ? last.Pause.Next.Next : FirstPause;
                 var unsealed = UnsealAsync(hsm, passphraseFile!, cancel);
-                _attempts[hsm.Hsm] = new Attempt(unsealed, hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm))
-                {
-                    RootVersion = root,
-                };
+                _attempts[hsm.Hsm] = new Attempt(unsealed, hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm)) { RootVersion = root };
             }
 
             _faults = status.Hsms.DistinctBy(hsm => hsm.Hsm).ToDictionary(hsm => hsm.Hsm, FaultOf);

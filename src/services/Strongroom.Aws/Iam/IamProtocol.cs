@@ -105,7 +105,7 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
     {
         if (!IsOn)
         {
-            throw new AwsException("InvalidAction", "This is Strongroom, not AWS. Its IAM API is off. To turn it on, run: strongroom iam api enable");
+            throw new AwsException("InvalidAction", "This is Strongroom, not AWS. Its IAM API is off. To turn it on, run: strongroom iam enable");
         }
 
         // AWS requires MFA here. Otherwise a temporary credential could create a permanent one.

@@ -13,7 +13,7 @@ namespace Strongroom.Aws.Identities;
 public sealed record Role(string Account, string Name, string Id, DateTimeOffset Created, string Trust, UserPolicy[] Policies, int LongestSession)
     : IPolicyHolder
 {
-    internal const string EarlierTrust = "an earlier release has stored the trust policy. Review it, and set it again with `strongroom iam role update`";
+    internal const string EarlierTrust = "an earlier release has stored the trust policy. Review it, and set it again with `strongroom iam role set`";
 
     /// <summary>The path in the ARN, which begins and ends with /. Null for the path /.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

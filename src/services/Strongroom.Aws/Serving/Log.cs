@@ -32,7 +32,7 @@ internal static partial class Log
     [LoggerMessage(
         1090,
         LogLevel.Warning,
-        "a connection from {Address} was closed: `strongroom endpoint proxies show` lists this address, but it sent no PROXY header"
+        "a connection from {Address} was closed: `strongroom endpoint proxy-protocol list` lists this address, but it sent no PROXY header"
     )]
     public static partial void NoProxyHeader(this ILogger log, System.Net.IPAddress address);
 }

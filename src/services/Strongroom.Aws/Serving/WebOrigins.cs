@@ -63,7 +63,7 @@ public sealed class WebOrigins(Func<IReadOnlyList<string>> read, RequestDelegate
         {
             response.StatusCode = StatusCodes.Status403Forbidden;
             response.ContentType = "text/plain; charset=utf-8";
-            return response.WriteAsync("Pages of this origin may not call this endpoint. To allow them, run: strongroom endpoint origins set ORIGIN\n");
+            return response.WriteAsync("Pages of this origin may not call this endpoint. To allow them, run: strongroom endpoint cors set ORIGIN\n");
         }
 
         response.Headers.AccessControlAllowMethods = "GET, POST";

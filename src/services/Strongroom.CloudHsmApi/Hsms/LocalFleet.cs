@@ -77,7 +77,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         if (hsms.Any(hsm => RootsOfTrust.IsExternal(hsm.RootOfTrust)) && IsInEtcd(cluster) && _pool.Choose("", cluster.Cluster, zone) is { } pooled)
         {
             throw new RefusalException(
-                $"The HSMs of {cluster.Cluster} have an external key, which the API can't set up on {pooled.Address}. Use the command strongroom hsm host enroll there."
+                $"The HSMs of {cluster.Cluster} have an external key, which the API can't set up on {pooled.Address}. Use the command strongroom hsm enroll there."
             );
         }
 

@@ -43,7 +43,7 @@ internal sealed class NeededKeys(MissingObjects missing)
     {
         if (set.State.Kmip.NeedOf(key.Name) is { } user)
         {
-            return $"needed by {user}. Disable the key, or first run `strongroom kmip scope move`";
+            return $"needed by {user}. Disable the key, or first run `strongroom kmip scope set`";
         }
 
         if (SecretKeyUse.In(set.Deployment().Records).FirstOrDefault(use => use.Keys.Contains(key.Name)) is { } secret)

@@ -202,7 +202,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         var keys = records.State.Kmip.KeysOf(scope);
         if (keys.Length > 0 && !keys.Contains(key))
         {
-            throw KmsErrors.Invalid($"The scope {scope.Name} has the KMS key {keys[0]}. Use that key, or first run `strongroom kmip scope move`.");
+            throw KmsErrors.Invalid($"The scope {scope.Name} has the KMS key {keys[0]}. Use that key, or first run `strongroom kmip scope set`.");
         }
     }
 

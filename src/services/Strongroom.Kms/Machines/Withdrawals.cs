@@ -156,9 +156,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
             return [];
         }
 
-        var addedByOwner = Undone
-            .Where(right => right.Contains(OwnerSeparator, StringComparison.Ordinal))
-            .ToLookup(right => right.Split(OwnerSeparator)[0]);
+        var addedByOwner = Undone.Where(right => right.Contains(OwnerSeparator, StringComparison.Ordinal)).ToLookup(right => right.Split(OwnerSeparator)[0]);
         var undone = new List<UndonePolicy>();
         foreach (var stored in RecordSet.Empty.WritesTo(records).Where(HasRights))
         {

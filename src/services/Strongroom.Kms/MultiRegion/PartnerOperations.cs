@@ -70,7 +70,7 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
         {
             throw new AwsException(
                 "AccessDeniedException",
-                $"The parcel is for account {recipient}, and you call from {call.Caller.AccountId}. Receive it in that account, or send the key again for yours: strongroom kms key send --account {call.Caller.AccountId}"
+                $"The parcel is for account {recipient}, and you call from {call.Caller.AccountId}. Receive it in that account, or send the key again for yours: strongroom kms key export --account {call.Caller.AccountId}"
             );
         }
     }

@@ -153,7 +153,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
 
         if (set.State.Kmip.KeysOf(stored.Scope).Any(other => other != stored.Key))
         {
-            return $"{stored.Id} needs the scope's earlier KMS key {stored.Key}. Enable that key, and repeat: strongroom kmip scope move";
+            return $"{stored.Id} needs the scope's earlier KMS key {stored.Key}. Enable that key, and repeat: strongroom kmip scope set";
         }
 
         return null;

@@ -10,7 +10,7 @@ namespace Strongroom.ServiceHost.KmsHosting;
 /// <summary>Tells a KMS server about its machine.</summary>
 internal sealed class ServersMachine(ControlPlaneClient control, string server) : IMachine
 {
-    // The kinds of records that `endpoint create` writes.
+    // The kinds of records that `endpoint enable` writes.
     private static readonly string[] KindsOfNewEndpoint = ["accounts", "users", SessionKey.Kind.Folder, Setting.Kind.Folder];
 
     public string Server => server;

@@ -155,5 +155,5 @@ internal static class CompanyLogin
     private static string Callback(Visit visit) => new Uri(visit.Site.Settings.PublicAddress, "login/callback").AbsoluteUri;
 
     private static ProviderSettings SettingsOf(Visit visit) =>
-        visit.Site.Settings.Provider ?? throw new RefusedException("This console has no identity provider. To add one, run: strongroom console oidc set");
+        visit.Site.Settings.Provider ?? throw new RefusedException("This console has no identity provider. To add one, run: strongroom console oidc enable");
 }

@@ -47,7 +47,7 @@ public sealed class CloudHsmApiTests : IDisposable
     [Fact]
     public void AWS_CLI_creates_a_cluster_that_signs_and_restores_it_from_its_backup()
     {
-        _deployment.Strongroom("endpoint", "create").MustSucceed();
+        _deployment.Strongroom("endpoint", "enable").MustSucceed();
         var manual = string.Concat(
             ManualPage.Examples("use/cloudhsm-api.md", "Create a cluster").Where(example => example.Language == "sh").Select(example => example.Text)
         );

@@ -45,13 +45,13 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
             """{"Statement": {"Effect": "Allow", "Principal": {"AWS": "arn:aws:iam::123456789012:user/app"}, "Action": "sts:AssumeRole"}}"""
         );
         deployment
-            .Strongroom("iam", "role", "create", "--role", "backup", "--trust-policy", trust)
+            .Strongroom("iam", "role", "create", "--role", "backup", "--trust-policy-file", trust)
             .MustFail("do not exist: arn:aws:iam::123456789012:user/app");
         var account = Aws(credentials, "sts", "get-caller-identity", "--query", "Account", "--output", "text").MustSucceed().Output.Trim();
         File.WriteAllText(trust, File.ReadAllText(trust).Replace("123456789012", account, StringComparison.Ordinal));
-        deployment.Strongroom("iam", "role", "create", "--role", "backup", "--trust-policy", trust).MustSucceed();
-        deployment.Strongroom("iam", "role", "update", "--role", "backup").MustFail("Nothing would change");
-        deployment.Strongroom("iam", "role", "update", "--role", "backup", "--trust-policy", trust, "--longest-session", "7200").MustSucceed();
+        deployment.Strongroom("iam", "role", "create", "--role", "backup", "--trust-policy-file", trust).MustSucceed();
+        deployment.Strongroom("iam", "role", "set", "--role", "backup").MustFail("Nothing would change");
+        deployment.Strongroom("iam", "role", "set", "--role", "backup", "--trust-policy-file", trust, "--longest-session", "7200").MustSucceed();
         var role = JsonDocument.Parse(deployment.Strongroom("iam", "role", "list", "--json").MustSucceed().Output).RootElement[0];
         Assert.Equal((7200, File.ReadAllText(trust)), (role.GetProperty("longest_session").GetInt32(), role.GetProperty("trust").GetString()));
         deployment.Strongroom("iam", "user", "delete", "--user", "app").MustSucceed();

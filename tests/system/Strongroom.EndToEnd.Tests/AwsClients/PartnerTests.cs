@@ -23,8 +23,8 @@ public sealed class PartnerTests(QuickstartDeployment deployment)
         cd "$FILES"
         key=$(here aws kms create-key --multi-region --query KeyMetadata.KeyId --output text)
         here aws kms encrypt --key-id "$key" --plaintext aGVsbG8K --query CiphertextBlob --output text | base64 -d > encrypted
-        here strongroom kms key send "$key" --address-file there.address --out key.parcel
-        there strongroom kms key receive key.parcel
+        here strongroom kms key export "$key" --address-file there.address --out key.parcel
+        there strongroom kms key import key.parcel
         there aws kms decrypt --ciphertext-blob fileb://encrypted --query Plaintext --output text | base64 -d
 
         there aws kms decrypt --ciphertext-blob "fileb://$OTHER/made/received.encrypted" --query Plaintext --output text | base64 -d | cmp - "$OTHER/made/message"
@@ -34,8 +34,8 @@ public sealed class PartnerTests(QuickstartDeployment deployment)
         (cd "$OTHER" && there strongroom kms partner list $allow) | sed -n 's/^(this one) */there, which signs with /p' | grep -F -f - log
 
         (cd "$DIR" && here strongroom kms partner delete there $allow)
-        ! here strongroom kms key send "$key" --address-file there.address --out second.parcel 2>&1 || exit 1
-        ! here strongroom kms key receive there.address 2>&1 || exit 1
+        ! here strongroom kms key export "$key" --address-file there.address --out second.parcel 2>&1 || exit 1
+        ! here strongroom kms key import there.address 2>&1 || exit 1
         """;
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class TrustTests(QuickstartDeployment deployment)
         File.WriteAllText(scratch["parcel"], "-----BEGIN STRONGROOM KEY PARCEL-----\nAAAA\n-----END STRONGROOM KEY PARCEL-----\n");
 
         // Most other commands take the CA from DIR.
-        Programs.Run(Path.Combine(deployment.Dir, "bin", "strongroom"), ["kms", "key", "receive", "--file", scratch["parcel"]], environment).MustFail(answer);
+        Programs.Run(Path.Combine(deployment.Dir, "bin", "strongroom"), ["kms", "key", "import", "--file", scratch["parcel"]], environment).MustFail(answer);
     }
 
     [Fact]

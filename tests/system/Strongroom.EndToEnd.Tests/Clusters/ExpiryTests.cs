@@ -51,7 +51,7 @@ public sealed class ExpiryTests : IDisposable
         _new.Strongroom("restore", "--backup", _scratch["old.backup"], "--ceremony", Roots, "--root-key", Path.Combine(_old.Dir, "hsms", first, "root.key"))
             .MustSucceed();
         Sign(_new);
-        string[] renew = ["cluster", "certificate", "renew", "--signed-cert", _scratch["cluster.crt"], "--trust-anchor", _scratch["renewedCA.crt"], .. Admin];
+        string[] renew = ["cluster", "certificate", "renew", "--certificate", _scratch["cluster.crt"], "--trust-anchor", _scratch["renewedCA.crt"], .. Admin];
         _new.Strongroom(renew).MustFail("store accept");
         _new.Strongroom(["store", "accept", .. Admin]);
         _new.Strongroom("status").MustFail("strongroom cluster certificate request");
@@ -108,7 +108,7 @@ public sealed class ExpiryTests : IDisposable
             }
 
             var hsms = _old.Strongroom("hsm", "certificate", "renew");
-            var cluster = _old.Strongroom(["cluster", "certificate", "renew", "--signed-cert", _scratch["short.crt"], "--trust-anchor", $"{Ca}.crt", .. Admin]);
+            var cluster = _old.Strongroom(["cluster", "certificate", "renew", "--certificate", _scratch["short.crt"], "--trust-anchor", $"{Ca}.crt", .. Admin]);
             if ((hsms.ExitCode, cluster.ExitCode) == (0, 0) || seconds > 100)
             {
                 hsms.MustSucceed();

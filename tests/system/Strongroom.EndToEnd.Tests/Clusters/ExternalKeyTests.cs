@@ -31,9 +31,9 @@ public sealed class ExternalKeyTests : IDisposable
         var root = Root("pkcs11", UriOf($"token={SoftHsmToken.Label};id=%01", "pkcs11-spy.so"));
         var hsm = site.OnlyHsm().GetProperty("hsm").GetString()!;
         site.Strongroom(SetRoot(root)).MustFail("needs recovery shares");
-        site.Strongroom("hsm", "set-root-of-trust", "--external-key", "pkcs11:token=a?pin-value=1").MustFail("pin-source");
+        site.Strongroom("root-of-trust", "set", "--external-key", "pkcs11:token=a?pin-value=1").MustFail("pin-source");
         site.StrongroomWith(_shares, [.. SetRoot(root), .. ShareSet]).MustSucceed();
-        site.Strongroom("hsm", "set-root-of-trust", "--external-key", UriOf("token=mine;id=%01", "pkcs11-spy.so")).MustFail("present recovery shares");
+        site.Strongroom("root-of-trust", "set", "--external-key", UriOf("token=mine;id=%01", "pkcs11-spy.so")).MustFail("present recovery shares");
         site.Strongroom("evidence", "--out", _scratch["evidence"], "--as-password-file", Path.Combine(site.Dir, "customer", "admin.password"));
         Assert.Contains($"id=%01 can open {hsm}", File.ReadAllText(_scratch["evidence/evidence.html"]), StringComparison.Ordinal);
         site.Strongroom("backup", "--without-kms", "--out", _scratch["backup"]).MustSucceed();
@@ -56,8 +56,8 @@ public sealed class ExternalKeyTests : IDisposable
         Recover(site, "whether the key was replaced");
         WaitForStates(site, "pkcs11 active", "pkcs11 uninitialized");
         Restore(site, _shares, root).MustSucceed();
-        site.Strongroom("hsm", "set-root-of-trust", "--cluster", cluster).MustFail("Add --shares");
-        site.StrongroomWith(_shares, "hsm", "set-root-of-trust", "--cluster", cluster, "--shares").MustSucceed();
+        site.Strongroom("root-of-trust", "set", "--cluster", cluster).MustFail("Add --shares");
+        site.StrongroomWith(_shares, "root-of-trust", "set", "--cluster", cluster, "--shares").MustSucceed();
         site.WaitForText("doctor", $"unseals {hsm}");
     }
 

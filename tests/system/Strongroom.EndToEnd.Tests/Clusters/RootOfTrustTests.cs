@@ -28,13 +28,11 @@ public sealed class RootOfTrustTests : IDisposable
         var (ana, cem) = (File.ReadAllText(_scratch["shares/share-1-ana.txt"]), File.ReadAllText(_scratch["shares/share-3-cem.txt"]));
         _deployment.Strongroom("backup").MustSucceed();
         var rootKey = File.ReadAllBytes(Path.Combine(_deployment.Dir, "hsms", first, "root.key"));
-        _deployment
-            .StrongroomWith(ana + cem, "hsm", "set-root-of-trust", "--root-of-trust", "tpm2", "--tpm", _tpm.Device, "--share-set", _scratch["shares"])
-            .MustSucceed();
+        _deployment.StrongroomWith(ana + cem, "root-of-trust", "set", "tpm2", "--tpm", _tpm.Device, "--share-set", _scratch["shares"]).MustSucceed();
         Assert.Equal(rootKey, File.ReadAllBytes(Path.Combine(_deployment.Dir, "backup-keys", $"{first}.root.key")));
 
         // A caller who has only the TPM must not remove the recovery shares.
-        _deployment.StrongroomWith("my-own-passphrase\n", "hsm", "set-root-of-trust", "--root-of-trust", "passphrase").MustFail("present recovery shares");
+        _deployment.StrongroomWith("my-own-passphrase\n", "root-of-trust", "set", "passphrase").MustFail("present recovery shares");
 
         // The new HSM takes the TPM and the recovery shares from the first one.
         var password = Path.Combine(_deployment.Dir, "customer", "admin.password");
@@ -144,7 +142,7 @@ public sealed class RootOfTrustTests : IDisposable
         _deployment.StrongroomWith(anotherShare, "unseal").MustSucceed();
         Assert.Equal(["tpm2 active", "tpm2 active"], States(_deployment));
         _deployment.WaitForText("doctor", "runs without its TPM");
-        _deployment.Strongroom("hsm", "set-root-of-trust").MustSucceed();
+        _deployment.Strongroom("root-of-trust", "set").MustSucceed();
         Assert.DoesNotContain("runs without its TPM", _deployment.Strongroom("doctor").Errors, StringComparison.Ordinal);
     }
 

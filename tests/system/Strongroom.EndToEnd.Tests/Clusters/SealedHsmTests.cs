@@ -95,8 +95,8 @@ public sealed class SealedHsmTests : IDisposable
     // Seed files are only for tests: anyone who can read one has its keys.
     private void GetsNoSeededKeys(string adminPassword)
     {
-        _deployment.Strongroom("endpoint", "create").MustSucceed();
-        _deployment.Strongroom("kms", "create", "--as-password-file", adminPassword).MustSucceed();
+        _deployment.Strongroom("endpoint", "enable").MustSucceed();
+        _deployment.Strongroom("kms", "enable", "--as-password-file", adminPassword).MustSucceed();
         var keys = _scratch.Write(
             "keys.json",
             """{"keys":[{"id":"bc436485-5092-42b8-92a3-0aa8b93536dc","material":"5cdaead27fe7da2de47945d73cd6d79e36494e73802f3cd3869f1d2cb0b5d7a9"}]}"""
@@ -210,9 +210,9 @@ public sealed class SealedHsmTests : IDisposable
                 _scratch["other.crt"]
             )
             .MustSucceed();
-        _deployment.Strongroom("cluster", "initialize", "--signed-cert", _scratch["cluster.crt"], "--trust-anchor", _scratch["other.crt"]).MustFail("refused");
+        _deployment.Strongroom("cluster", "initialize", "--certificate", _scratch["cluster.crt"], "--trust-anchor", _scratch["other.crt"]).MustFail("refused");
 
-        _deployment.Strongroom("cluster", "initialize", "--signed-cert", _scratch["cluster.crt"], "--trust-anchor", _scratch["ca.crt"]).MustSucceed();
+        _deployment.Strongroom("cluster", "initialize", "--certificate", _scratch["cluster.crt"], "--trust-anchor", _scratch["ca.crt"]).MustSucceed();
         Assert.Equal("initialized", State());
     }
 

@@ -32,11 +32,11 @@ public sealed class ScriptTests : IDisposable
             "backup create",
             "restore",
             "store accept",
-            "hsm host enroll",
-            "hsm host admit",
-            "hsm host join",
+            "hsm enroll",
+            "hsm admit",
+            "hsm join",
             "hsm set-address",
-            "hsm set-root-of-trust",
+            "root-of-trust set",
             "hsm zeroize",
             "shares create",
             "user create",
@@ -44,7 +44,7 @@ public sealed class ScriptTests : IDisposable
             "user delete",
             "user change-password",
             "endpoint",
-            "endpoint create",
+            "endpoint enable",
             "iam",
             "iam account create",
             "iam user create",
@@ -58,7 +58,7 @@ public sealed class ScriptTests : IDisposable
 
     [Theory]
     [InlineData("region store", "backup repository set")]
-    [InlineData("host leave", "hsm host leave")]
+    [InlineData("host leave", "hsm leave")]
     [InlineData("cluster create-user", "user create")]
     [InlineData("cluster --dir x list-users", "user list")]
     [InlineData("--dir x cluster delete-user", "user delete")]

@@ -29,7 +29,7 @@ public sealed class TypedWordsTests
     [InlineData("xks add-credential --json")]
     [InlineData("xks serve --name xks")]
     [InlineData("kms partner address --out here.address")]
-    [InlineData("kms key send --out key.parcel")]
+    [InlineData("kms key export --out key.parcel")]
     [InlineData("volume list --file data.volume")]
     public void The_command_knows_these_words(string typed) => Assert.Contains("Usage:", Run("help " + typed).MustSucceed().Output, StringComparison.Ordinal);
 

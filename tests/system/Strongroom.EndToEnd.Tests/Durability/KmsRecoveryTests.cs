@@ -20,19 +20,19 @@ public sealed class KmsRecoveryTests : IDisposable
         run stop; mkdir copy; cp -p d/clusters/*/store.db* d/kms/records/kms.db* copy; run up
 
         first=$(server)
-        refused "already has a KMS" as_admin kms create
+        refused "already has a KMS" as_admin kms enable
         as_admin kms withdraw --name "$first"
-        refused "strongroom kms create" as_admin store accept
-        as_admin kms create
+        refused "strongroom kms enable" as_admin store accept
+        as_admin kms enable
         [ "$(server)" != "$first" ]
         decrypts
 
         # This store has the first identity again, and lacks the second one.
         aws kms disable-key --key-id "$key"
         put_back
-        refused "strongroom kms create" as_admin store accept
+        refused "strongroom kms enable" as_admin store accept
         as_admin kms withdraw --name "$first"
-        refused "strongroom store accept" as_admin kms create
+        refused "strongroom store accept" as_admin kms enable
         as_admin store accept
         decrypts
 

@@ -18,15 +18,15 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
         pg stop
 
         # A detached volume contains no plaintext. It can be attached after its key was rotated.
-        strongroom volume detach data.volume
+        strongroom volume unmount data.volume
         fails grep --quiet --text 'Ada Lovelace' data.volume
         id=$(aws kms describe-key --key-id alias/volumes --query KeyMetadata.KeyId --output text)
         rotate "$id"
-        strongroom volume attach data.volume --at data
+        strongroom volume mount data.volume data
         start
         psql -Atc 'SELECT name FROM people'
         pg stop
-        strongroom volume detach data.volume
+        strongroom volume unmount data.volume
 
         """;
 
@@ -37,25 +37,25 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
         strongroom volume create one.volume --size 64M --kms-key alias/volumes --grantee "$arn" | tee made
         strongroom volume create other.volume --size 64M --kms-key alias/volumes
         eval "$(strongroom iam access-key create --user host | sed 's/export /host_/')"
-        attach() { AWS_ACCESS_KEY_ID=$host_AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY=$host_AWS_SECRET_ACCESS_KEY strongroom volume attach "$1" --at data; }
+        attach() { AWS_ACCESS_KEY_ID=$host_AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY=$host_AWS_SECRET_ACCESS_KEY strongroom volume mount "$1" data; }
         fails attach other.volume
         attach one.volume
 
         # Both commands can be repeated. Another folder is not a repetition.
         attach one.volume
         mkdir elsewhere
-        fails strongroom volume attach one.volume --at elsewhere
-        strongroom volume detach one.volume
-        strongroom volume detach one.volume
+        fails strongroom volume mount one.volume elsewhere
+        strongroom volume unmount one.volume
+        strongroom volume unmount one.volume
         aws kms revoke-grant --key-id "$id" --grant-id "$(sed -n 's/.*grant //p' made)"
         fails attach one.volume
 
         # A copy for another key, after an attempt that was killed.
         echo "half a copy" >copy.volume.unfinished
-        strongroom volume copy one.volume --out copy.volume --kms-key "$(aws kms create-key --query KeyMetadata.KeyId --output text)"
+        strongroom volume copy one.volume copy.volume --kms-key "$(aws kms create-key --query KeyMetadata.KeyId --output text)"
         aws kms disable-key --key-id "$id"
-        strongroom volume attach copy.volume --at data
-        strongroom volume detach copy.volume
+        strongroom volume mount copy.volume data
+        strongroom volume unmount copy.volume
         aws kms enable-key --key-id "$id"
         fails ls *.unfinished
         echo "a copy under another key"
@@ -70,21 +70,21 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
         strongroom volume create cut.volume --size 64M --kms-key alias/volumes
         unshare --mount sh -ec '
             ./real-mount --bind killing-mount "$(command -v mount)"
-            if strongroom volume attach cut.volume --at data; then exit 1; fi
+            if strongroom volume mount cut.volume data; then exit 1; fi
             echo "written before it was killed" >data/file
-            strongroom volume detach cut.volume'
-        strongroom volume attach cut.volume --at data
+            strongroom volume unmount cut.volume'
+        strongroom volume mount cut.volume data
         cat data/file
-        strongroom volume detach cut.volume
+        strongroom volume unmount cut.volume
 
         """;
 
     // The shell prints its process id after unshare has copied the mount.
     private const string InUse = """
-        strongroom volume attach cut.volume --at data
+        strongroom volume mount cut.volume data
         exec 3< <(exec unshare --mount sh -c 'echo $$; exec sleep 600')
         read -r holder <&3
-        strongroom volume detach cut.volume >refusal 2>&1 && code=0 || code=$?
+        strongroom volume unmount cut.volume >refusal 2>&1 && code=0 || code=$?
         kill "$holder"
         test "$code" -ne 0
         grep --quiet 'mountinfo' refusal
@@ -94,7 +94,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
     // By hand, as the manual says. A kernel without a device mapper makes a LUKS volume, and tells whether a key opens it, but can't mount it.
     private const string Luks = """
         strongroom volume create luks.volume --size 64M --kms-key alias/volumes --kind luks2
-        if strongroom volume attach luks.volume --at data; then strongroom volume detach luks.volume; fi
+        if strongroom volume mount luks.volume data; then strongroom volume unmount luks.volume; fi
         value() { head -c 4096 luks.volume | tr -d '\0' | sed -n "s/.*\"$1\": \"\(.*\)\".*/\1/p"; }
         value data_key | base64 -d >encrypted
         aws kms decrypt --ciphertext-blob fileb://encrypted --encryption-context "aws:ebs:id=$(value id)" --query Plaintext --output text | base64 -d >key
@@ -107,7 +107,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
 
         """;
 
-    private const string CleanUp = "trap 'for volume in *.volume; do strongroom volume detach $volume >/dev/null 2>&1 || true; done' EXIT\nchmod 711 .\n";
+    private const string CleanUp = "trap 'for volume in *.volume; do strongroom volume unmount $volume >/dev/null 2>&1 || true; done' EXIT\nchmod 711 .\n";
 
     private readonly Scratch _scratch = new();
 

@@ -16,7 +16,7 @@ WARNING = re.compile(r"^warning \[.*\n(  .*\n)*", re.MULTILINE)
 ROUNDS, SECONDS_OF_A_ROUND = 5, 12
 
 # What a person would type at the prompts.
-ANSWERS = {"machine delete": "--no-wait", "kms create": ALICE}
+ANSWERS = {"machine delete": "--no-wait", "kms enable": ALICE}
 
 
 def read_statuses(lab: Lab, names: str) -> dict[str, Result]:

@@ -80,7 +80,7 @@ def change_address(scene: Scene, _: Machine) -> None:
 def certify_cluster(ca: str, key: str) -> Harm:
     return steps(
         shell(f"strongroom cluster certificate request --out cluster.csr && openssl x509 -req -in cluster.csr -CA {ca} {key} -days 999 -out cluster.crt"),
-        approved(f"cluster certificate renew --signed-cert cluster.crt --trust-anchor {ca} {ADMINS}"),
+        approved(f"cluster certificate renew --certificate cluster.crt --trust-anchor {ca} {ADMINS}"),
     )
 
 
@@ -98,7 +98,7 @@ def install_key(scene: Scene) -> None:
     b = scene.lab["b"]
     create_ca(scene, b)
     b.run("openssl x509 -req -in next.csr -CA /media/next.crt -CAkey next.key -days 999 -out cluster.crt")
-    b.run(f"strongroom cluster certificate renew --signed-cert cluster.crt --trust-anchor /media/next.crt {ADMINS}")
+    b.run(f"strongroom cluster certificate renew --certificate cluster.crt --trust-anchor /media/next.crt {ADMINS}")
 
 
 def replace_tls_key(scene: Scene, _: Machine) -> None:
@@ -126,7 +126,7 @@ EVENTS: dict[str, Event] = {
     "replaced-machine": planned(replace_machine),
     "new-cluster-key": planned(approved(f"cluster key rotate {ALICE}")),
     "new-metadata-key": planned(approved(f"kms rotate {ALICE}")),
-    "new-root-keys": planned(on_each("abc", approved("hsm set-root-of-trust"))),
+    "new-root-keys": planned(on_each("abc", approved("root-of-trust set"))),
     "new-credentials": planned(approved(f"app rotate web --out next.bundle {ALICE}")),
     "new-cluster-certificate": planned(certify_cluster(f"{VAULT}/ca/customerCA.crt", CA)),
     **{f"job-{job.name}": planned(run_job(job)) for job in jobs.JOBS},

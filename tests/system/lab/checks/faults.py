@@ -90,7 +90,7 @@ FAULTS = [
         "Remove the cause",
         noticed_within=70,
     ),
-    Fault("other-shares", "share-sets-differ", harms.use_other_shares, "different sets", harms.use_common_shares, "shares replace", is_warning=True),
+    Fault("other-shares", "share-sets-differ", harms.use_other_shares, "different sets", harms.use_common_shares, "shares rotate", is_warning=True),
     Fault(
         "disabled-database-key",
         "database-key-unusable",

@@ -209,11 +209,11 @@ def use_external_key(scene: Scene, machine: Machine) -> None:
 
 def use_other_shares(scene: Scene, machine: Machine) -> None:
     machine.run(f"strongroom shares create --out {VAULT}/other --holders dora,emil --threshold 2")
-    _change_shares(scene, machine, "hsm set-root-of-trust --root-of-trust shares --share-set", "shares", "other")
+    _change_shares(scene, machine, "root-of-trust set shares --share-set", "shares", "other")
 
 
 def use_common_shares(scene: Scene, machine: Machine) -> None:
-    _change_shares(scene, machine, "shares replace --no-wait", "other", "shares")
+    _change_shares(scene, machine, "shares rotate --no-wait", "other", "shares")
 
 
 def _change_shares(scene: Scene, machine: Machine, command: str, old: str, new: str) -> None:

@@ -141,11 +141,11 @@ TRUST = Chain(
             before=lambda scene: name_hsm(scene, "b"),
         ),
         Row(
-            "hsm set-root-of-trust", changes("sha256sum strongroom/hsms/*/root.json"), "--share-set /media/allow.json", makes_another=True, on="c", seen_on="c"
+            "root-of-trust set", changes("sha256sum strongroom/hsms/*/root.json"), "--share-set /media/allow.json", makes_another=True, on="c", seen_on="c"
         ),
         Row("cluster certificate request --out cluster.csr", succeeds("openssl req -noout -verify -in cluster.csr"), "--out /proc/missing/x", seen_on="a"),
         Row(
-            f"cluster certificate renew --signed-cert cluster.crt --trust-anchor {CUSTOMER_CA} {ADMINS}",
+            f"cluster certificate renew --certificate cluster.crt --trust-anchor {CUSTOMER_CA} {ADMINS}",
             changes(SHOWN_SERIAL),
             "--trust-anchor /media/db/ca.crt",
             before=SIGN_REQUEST,
@@ -191,7 +191,7 @@ BACKUPS = Chain(
             on="b",
         ),
         Row(
-            f"backup test {ROOTS} {ADMINS} --user web --password-file web.password",
+            f"backup verify {ROOTS} {ADMINS} --user web --password-file web.password",
             succeeds("ls strongroom/tested-backups/*/"),
             "--user nobody",
             on="c",
@@ -220,7 +220,7 @@ BACKUPS = Chain(
             seen_on="a",
         ),
         Row(
-            "backup expire --repository /media/offsite-new --keep-days 0 --including-last-of $LOST",
+            "backup prune --repository /media/offsite-new --keep-days 0 --including-last-of $LOST",
             succeeds("! strongroom backup list | grep $BACKUP"),
             "--keep-days 9999",
             on="client",
@@ -260,7 +260,7 @@ RETIREMENT = Chain(
     "retirement",
     [
         Row(
-            "hsm host leave $HSM --out receipt",
+            "hsm leave $HSM --out receipt",
             succeeds("test -s receipt && ! strongroom ready"),
             "--out /proc/missing/x",
             on="c",

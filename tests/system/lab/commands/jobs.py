@@ -75,7 +75,7 @@ def sends_events(scene: Scene, machine: Machine) -> bool:
 RENEWED = "hsms/*/owner-hardware.crt hsms/*/manufacturer-hardware.crt hsms/*/cluster.crt client/customerCA.crt endpoint/server.crt"
 
 UPGRADE = Job("upgrade", "upgrade </dev/null", patch, runs_installed_code)
-SHARES = Job("shares", f"shares replace {VAULT}/next --no-wait <{VAULT}/both-shares", create_shares, has_new_shares, hand_out_shares)
+SHARES = Job("shares", f"shares rotate {VAULT}/next --no-wait <{VAULT}/both-shares", create_shares, has_new_shares, hand_out_shares)
 CERTIFICATES = Job(
     "certificates",
     "certificate renew --no-wait",
@@ -84,11 +84,11 @@ CERTIFICATES = Job(
 )
 REPOSITORY = Job(
     "repository",
-    "backup move /media/offsite-new --no-wait",
+    "backup repository move /media/offsite-new --no-wait",
     lambda scene: (scene.lab.media / "offsite-new").mkdir(),
     succeeds(f"{USES_NEW_REPOSITORY} && strongroom backup list"),
 )
-RECEIVER = Job("receiver", "audit receiver create siem --to $RECEIVER --ca /media/receiver.crt --no-wait", start_receiver, sends_events)
+RECEIVER = Job("receiver", "audit receiver create siem --address $RECEIVER --ca /media/receiver.crt --no-wait", start_receiver, sends_events)
 JOBS = [UPGRADE, SHARES, CERTIFICATES, REPOSITORY, RECEIVER]
 
 SET_ADDRESS = f"machine set-address {NEW_ADDRESS} --no-wait"
@@ -103,7 +103,7 @@ def fail_on_b(scene: Scene, folder: str) -> None:
     lab = scene.lab
     (lab.media / folder).mkdir()
     lab["b"].run(f"mount -t tmpfs empty /media/{folder}")  # like a mount point without its mount
-    result = lab.admins.attempt(lab["a"], f"strongroom backup move /media/{folder} --no-wait")
+    result = lab.admins.attempt(lab["a"], f"strongroom backup repository move /media/{folder} --no-wait")
     assert result.code == 1 and "has stopped at b" in result.text, result.text
     assert f"/media/{folder}" not in lab["a"].run("strongroom backup repository list")
     lab["b"].run(f"umount /media/{folder}")
@@ -113,7 +113,7 @@ ROUTINE = Chain(
     "routine",
     [
         UPGRADE.row("--cluster cluster-aaaaaaaaaaa"),
-        RECEIVER.row("--to 10.0.0.1:1"),
+        RECEIVER.row("--address 10.0.0.1:1"),
         Row("audit receiver delete siem --no-wait", lacks("audit receiver list", "siem"), "missing", needs_approval=True, within=SETTINGS),
         Row(
             "machine restart </dev/null",
@@ -128,7 +128,7 @@ ROUTINE = Chain(
         REPOSITORY.row("/proc/missing"),
         Row("job cancel", lacks("status --json || :", "job-failed"), "--cluster cluster-aaaaaaaaaaa", on="c", before=lambda scene: fail_on_b(scene, "unwanted")),
         Row(
-            "job continue",
+            "job resume",
             shows("backup repository list", "/media/wanted"),
             "--cluster cluster-aaaaaaaaaaa",
             on="c",

@@ -113,7 +113,7 @@ KMS = Chain(
             seen_on="c",
             before=lambda scene: save(scene, SERVER=json.loads(scene.lab["c"].file("kms/kms.json").read_text())["server"]),
         ),
-        Row(f"kms create {ALICE}", has_new_server, needs_approval=True, keeps="c/strongroom/kms/identity.next", on="c", seen_on="c"),
+        Row(f"kms enable {ALICE}", has_new_server, needs_approval=True, keeps="c/strongroom/kms/identity.next", on="c", seen_on="c"),
         Row(
             f"kms rotate {ALICE}",
             changes(f"strongroom kms domain-key list {ALICE} | wc -l"),
@@ -145,14 +145,14 @@ TRANSFERS = Chain(
             before=start_partner,
         ),
         Row(
-            "kms key send $KEY --address-file /media/lab.address --out /media/parcel",
+            "kms key export $KEY --address-file /media/lab.address --out /media/parcel",
             succeeds("test -s /media/parcel"),
             "--address-file /media/allow.json",
             on="d",
             seen_on="d",
             before="cp strongroom/env saved; echo export AWS_REGION=eu-west-3 >>strongroom/env",
         ),
-        Row("kms key receive /media/parcel", works(describe_key), "/media/allow.json", on="b"),
+        Row("kms key import /media/parcel", works(describe_key), "/media/allow.json", on="b"),
         Row(f"kms partner delete paris {ALICE}", lacks(f"kms partner list {ALICE}", "paris"), "other", needs_approval=True, on="c"),
         Row(
             "kms seed seed.yaml",
@@ -196,9 +196,9 @@ VOLUMES = Chain(
             "--kms-key alias/former",
             seen_on="a",
         ),
-        Row("volume attach data.volume --at data", succeeds("mountpoint data"), "--at /proc/missing", seen_on="a", before="mkdir data"),
-        Row("volume detach data.volume", succeeds("! mountpoint data"), "answers.json", seen_on="a"),
-        Row("volume copy data.volume --out copy.volume", shows("volume show copy.volume", REGION), "--kms-key alias/former", seen_on="a"),
+        Row("volume mount data.volume data", succeeds("mountpoint data"), "missing.volume", seen_on="a", before="mkdir data"),
+        Row("volume unmount data.volume", succeeds("! mountpoint data"), "answers.json", seen_on="a"),
+        Row("volume copy data.volume copy.volume", shows("volume show copy.volume", REGION), "--kms-key alias/former", seen_on="a"),
     ],
     "single",
 )

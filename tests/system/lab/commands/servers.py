@@ -58,9 +58,9 @@ def has_moved(scene: Scene, machine: Machine) -> bool:
 ENDPOINT = Chain(
     "endpoint",
     [
-        Row("endpoint origins set https://app.example", succeeds(f"{PREFLIGHT} | grep -i allow-origin"), "'not an origin'"),
-        Row("endpoint proxies set 10.0.0.77", shows("endpoint proxies show", "10.0.0.77"), "10.0.0.777", needs_approval=True, on="b"),
-        Row("endpoint proxies set --none", lacks("endpoint proxies show", "10.0.0.77"), "10.0.0.78 --none", on="c"),
+        Row("endpoint cors set https://app.example", succeeds(f"{PREFLIGHT} | grep -i allow-origin"), "'not an origin'"),
+        Row("endpoint proxy-protocol set 10.0.0.77", shows("endpoint proxy-protocol list", "10.0.0.77"), "10.0.0.777", needs_approval=True, on="b"),
+        Row("endpoint proxy-protocol set --none", lacks("endpoint proxy-protocol list", "10.0.0.77"), "10.0.0.78 --none", on="c"),
         Row("console enable", succeeds(CONSOLE), "--idle-minutes 0", within=SETTINGS),
         Row(
             "console login",
@@ -72,14 +72,14 @@ ENDPOINT = Chain(
             saves={"LINK": r"(https?://\S+)"},
         ),
         Row(
-            "console oidc set https://issuer.example --client-id lab --group-role staff=job",
+            "console oidc enable --issuer https://issuer.example --client-id lab --group-role staff=job",
             succeeds("grep -r issuer.example strongroom/console"),
             "--group-role staff=missing",
             needs_approval=True,
             within=SETTINGS,
             on="b",
         ),
-        Row("console oidc delete", succeeds("! grep issuer.example strongroom/console/console.json"), within=SETTINGS),
+        Row("console oidc disable", succeeds("! grep issuer.example strongroom/console/console.json"), within=SETTINGS),
         Row("console disable", succeeds(f"! {CONSOLE}"), within=SETTINGS, on="c"),
         Row(
             XKS_SERVE,
@@ -89,7 +89,7 @@ ENDPOINT = Chain(
             before=issue_certificate,
         ),
         Row(
-            "xks store create team --hsm-key outer",
+            "xks key-store create team --hsm-key outer",
             succeeds(f"{XKS_HEALTH} | grep 200"),
             "'two words'",
             needs_approval=True,
@@ -98,7 +98,7 @@ ENDPOINT = Chain(
         ),
         Row("xks credential delete $KEY --prefix team", succeeds(f"{XKS_HEALTH} | grep '^40'"), "$SECRET", on="b"),
         Row("xks credential create --prefix team", succeeds(f"{XKS_HEALTH} | grep 200"), "--prefix other", needs_approval=True, saves=XKS_CREDENTIAL, on="c"),
-        Row("xks store delete team", succeeds(f"{XKS_HEALTH} | grep '^40'"), "other"),
+        Row("xks key-store delete team", succeeds(f"{XKS_HEALTH} | grep '^40'"), "other"),
         Row(
             "endpoint certificate install --certificate /media/own.crt --certificate-key /media/own.key --ca /media/own-ca.crt",
             succeeds(f"{SHOWN_CERTIFICATE} -issuer | grep own-ca"),
@@ -148,7 +148,7 @@ DATABASES = Chain(
             keeps="media/renewed/",
             on="c",
         ),
-        Row("kmip object rename $OBJECT --new-name renamed", shows("kmip object list", "renamed"), "0"),
+        Row("kmip object rename $OBJECT renamed", shows("kmip object list", "renamed"), "0"),
         Row("kmip object revoke $OBJECT", shows("kmip object list --scope shop", "(?i)deactivated"), "--scope db", on="b"),
         Row("kmip object delete $OBJECT --force", is_denied(fetch("node")), "--scope db", on="c"),
         Row("kmip object restore $OBJECT", works(fetch("node")), "0"),
@@ -156,7 +156,7 @@ DATABASES = Chain(
         Row("kmip enable", works(fetch("node")), "--kms-key alias/missing", within=SETTINGS, on="c"),
         Row("kmip client revoke node", both(fails(fetch("node")), fails(fetch("renewed"))), "--fingerprint 00"),
         Row(
-            "kmip scope move shop --kms-key alias/new",
+            "kmip scope set shop --kms-key alias/new",
             has_moved,
             "--kms-key alias/former",
             needs_approval=True,

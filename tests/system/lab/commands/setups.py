@@ -31,7 +31,7 @@ BY_HAND = Chain(
             saves={"CLUSTER": r"(cluster-[a-z2-7]{11,})", "CODE_SECRET": r'"activation_code": "(.*)"'},
         ),
         OnD(
-            f"cluster initialize --cluster $CLUSTER --signed-cert cluster.crt --trust-anchor {CUSTOMER_CA}",
+            f"cluster initialize --cluster $CLUSTER --certificate cluster.crt --trust-anchor {CUSTOMER_CA}",
             shows("status", r"\binitialized"),
             "--trust-anchor /media/db/ca.crt",
             before=f"strongroom cluster csr show --cluster $CLUSTER --out cluster.csr; {SIGN_REQUEST}",
@@ -42,7 +42,7 @@ BY_HAND = Chain(
             "--password-file /dev/null",
             before="echo $CODE_SECRET >code",
         ),
-        OnD("endpoint create --address 10.0.0.14", succeeds("curl -sSk https://10.0.0.14:2226/healthz"), "--address 10.0.0.99"),
+        OnD("endpoint enable --address 10.0.0.14", succeeds("curl -sSk https://10.0.0.14:2226/healthz"), "--address 10.0.0.99"),
         OnD(
             f"fips enable --fips-module {FIPS}/fips.so --fips-config {FIPS}/fips.cnf --fips-certificate 4985",
             succeeds("grep fips.so strongroom/hsms/*/hsm.json && grep 'certificate.*4985' strongroom/hsms/*/hsm.json"),
@@ -61,11 +61,11 @@ SETUPS = Chain(
         OnX("quickstart --store etcd", succeeds("strongroom ready"), "--hsms 0"),
         OnX("etcd certificate renew", changes("find strongroom/clusters/*/etcd -name '*.crt' | sort | xargs sha256sum"), "--cluster cluster-aaaaaaaaaaa"),
         OnX(
-            f"hsm host create 10.0.0.21 --zone z --reach 'sh -c' --remote-dir /srv/pool {ETCD_FILES}",
+            f"host create 10.0.0.21 --zone z --reach 'sh -c' --remote-dir /srv/pool {ETCD_FILES}",
             succeeds("grep /srv/pool strongroom/hosts.json"),
             "x",
         ),
-        OnX("hsm host delete 10.0.0.21", succeeds("! grep /srv/pool strongroom/hosts.json"), "10.0.0.99"),
+        OnX("host delete 10.0.0.21", succeeds("! grep /srv/pool strongroom/hosts.json"), "10.0.0.99"),
         OnX("hsm zeroize $HSM --yes", succeeds("! cloudhsm-cli cluster health"), "hsm-aaaaaaaaaaa", before=lambda scene: name_hsm(scene, "x")),
     ],
     "single",

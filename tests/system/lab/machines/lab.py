@@ -33,7 +33,7 @@ RESTORE_PAGE = ROOT / "docs/operate/restore.md"
 RELEASED_NAMES = {
     "shares create": "ceremony shares",
     "backup create": "backup",
-    "endpoint proxies set": "endpoint proxies --allow",
+    "endpoint proxy-protocol set": "endpoint proxies --allow",
     "machine delete": "machine remove",
 }
 

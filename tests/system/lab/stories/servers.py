@@ -76,7 +76,7 @@ def build(lab: Lab, snapshots: Snapshots, packages: Path) -> Scene:
         join(lab, name, page(name, "join", token))
     for name in lab.members if packages != PACKAGES else "":
         restart_service(lab, name)
-    for command in (quoted(MACHINES, "Build", "strongroom backup create"), page("a", "endpoint proxies set")):
+    for command in (quoted(MACHINES, "Build", "strongroom backup create"), page("a", "endpoint proxy-protocol set")):
         lab["a"].run(command if packages == PACKAGES else as_released(command))
     lab.balance()
     connect_client(lab)

@@ -78,7 +78,7 @@ class Site:
         self.cluster = find(r"(cluster-[a-z2-7]{11,})", created)
         (a.disk / "code").write_text(json.loads(find(r'"activation_code": (".*")', created)))
         a.run("strongroom cluster csr --out csr && openssl x509 -req -in csr -CA /media/ca.crt -CAkey /media/ca.key -days 3600 -out cluster.crt")
-        a.run("strongroom cluster initialize --signed-cert cluster.crt --trust-anchor /media/ca.crt")
+        a.run("strongroom cluster initialize --certificate cluster.crt --trust-anchor /media/ca.crt")
         a.run("strongroom cluster activate --code-file code --password-file /media/password")
 
     def create_with_kms(self) -> Promises:
@@ -102,7 +102,7 @@ class Site:
         self.lab.members += new.name
 
     def serve(self, machine: Machine, options: str = "") -> None:
-        machine.run(f"strongroom endpoint create --address {machine.address} {options} && strongroom kms create {ADMIN}")
+        machine.run(f"strongroom endpoint enable --address {machine.address} {options} && strongroom kms enable {ADMIN}")
 
     def join(self, new: Machine) -> None:
         self.add_hsm(new)

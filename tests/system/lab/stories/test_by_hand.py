@@ -45,7 +45,7 @@ def create_cluster(machine: Machine) -> str:
 def add_hsm(new: Machine, member: Machine, env_of_member: str) -> str:
     """Returns the command that lets a shell on the new machine find its deployment, which is in another folder than the member's."""
     cluster = json.loads(member.run(f"{env_of_member} && strongroom status --json 2>/dev/null"))["hsms"][0]["cluster"]
-    enroll = f"strongroom hsm host enroll --cluster {cluster} --zone b --address {new.address} --dir /srv/other --root-of-trust passphrase"
+    enroll = f"strongroom hsm enroll --cluster {cluster} --zone b --address {new.address} --dir /srv/other --root-of-trust passphrase"
     unseal, enroll_again = next_steps(new.assert_refuses(enroll, "(?i)sealed", PASSPHRASE))
     new.run(unseal, PASSPHRASE)
     admit = next_step(new.run(enroll_again))
@@ -67,7 +67,7 @@ def test_printed_commands_work_unchanged_on_each_machine(lab: Lab) -> None:
     env_of_a = create_cluster(a)
     env_of_b = add_hsm(b, a, env_of_a)
 
-    create_kms = f"{env_of_b} && strongroom kms create"
+    create_kms = f"{env_of_b} && strongroom kms enable"
     b.run(next_step(b.assert_refuses(create_kms, "(?i)endpoint", PASSWORD)))
     env_of_kms, create_key = next_steps(b.run(create_kms, PASSWORD))
     b.run(f"{env_of_kms} && {create_key}")

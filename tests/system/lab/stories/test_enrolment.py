@@ -1,4 +1,4 @@
-"""With a separate etcd, HSMs of other machines join and leave through `hsm host`."""
+"""With a separate etcd, HSMs of other machines join and leave through `hsm enroll` and `hsm leave`."""
 
 import json
 import shlex
@@ -105,7 +105,7 @@ def leave_with_a_receipt(site: Site, new: Machine) -> None:
     new.run('[ -z "$AWS_ENDPOINT_URL" ]')
 
     a.run(f"{CLOUDHSM_CLI} audit export --path earlier")
-    new.run(f"strongroom hsm host leave {hsm} --out /media/receipt")
+    new.run(f"strongroom hsm leave {hsm} --out /media/receipt")
     assert "has destroyed its keys" in a.run(f"strongroom hsm delete {hsm} --receipt /media/receipt {ADMIN}")
 
     # The HSM's own log has stayed on its machine.
@@ -137,7 +137,7 @@ def add_and_delete_through_the_api(site: Site, new: Machine) -> None:
     new.run(f"/usr/sbin/sshd -D -e -f /dev/null {options} >sshd.log 2>&1 &")
     a.wait_until_succeeds(f"ssh-keyscan {new.address} >known && [ -s known ]")
     reach = f"ssh -F /dev/null -i /srv/user -o UserKnownHostsFile=/srv/known -o BatchMode=yes {new.address}"
-    a.run(f"strongroom hsm host create {new.address} --zone {new.name} --remote-dir {new.dir} --reach '{reach}' {ETCD_FILES}")
+    a.run(f"strongroom host create {new.address} --zone {new.name} --remote-dir {new.dir} --reach '{reach}' {ETCD_FILES}")
     a.run(f"{CLOUDHSM_CLI} cluster setting set --auto-join on")
 
     def list_states() -> dict[str, str]:
@@ -147,11 +147,11 @@ def add_and_delete_through_the_api(site: Site, new: Machine) -> None:
     made = site.call_cloudhsm(a, "create_hsm", ClusterId=site.cluster, AvailabilityZone=f"{REGION}{new.name}")["Hsm"]["HsmId"]
     wait_for("the new HSM", lambda: list_states() == dict.fromkeys([*others, made], "ACTIVE"))
     new.wait_until_succeeds(f"set -o pipefail; strongroom status --json | grep {made}")
-    a.assert_refuses(f"strongroom hsm host delete {new.address}", "delete that HSM first")
+    a.assert_refuses(f"strongroom host delete {new.address}", "delete that HSM first")
 
     site.call_cloudhsm(a, "delete_hsm", ClusterId=site.cluster, HsmId=made)
     wait_for("the deletion", lambda: set(list_states()) == others)
-    a.run(f"strongroom hsm host delete {new.address}")
+    a.run(f"strongroom host delete {new.address}")
     assert hsms_of(new) == []
 
 
@@ -170,8 +170,8 @@ def test_backups_without_an_enrolled_kms_server_restore_everything(lab: Lab) -> 
 
     def restore(options: str) -> str:
         printed = x.run(f"strongroom restore --root-key /media/root.key --ceremony /media/roots --address {x.address} {options}")
-        x.assert_refuses(f"strongroom store accept {ADMIN}", "kms create")
-        x.run(f"strongroom kms create {ADMIN}")
+        x.assert_refuses(f"strongroom store accept {ADMIN}", "kms enable")
+        x.run(f"strongroom kms enable {ADMIN}")
         x.wait_until_succeeds("aws kms list-keys")
         assert_kept(lab, promises, "x", STARTING)
         return printed
@@ -183,7 +183,7 @@ def test_backups_without_an_enrolled_kms_server_restore_everything(lab: Lab) -> 
     promises.add_kinds_of_servers(lab)
     b.run(f"strongroom backup --out /media/no-server.backup && {BACK_UP}")
     (b.disk / "web.password").write_text(promises.logins["web"].removeprefix("web:"))
-    b.run(f"strongroom backup test {ADMIN} --ceremony /media/roots --user web --password-file web.password")
+    b.run(f"strongroom backup verify {ADMIN} --ceremony /media/roots --user web --password-file web.password")
 
     x.boot()
     restore("--backup /media/no-server.backup")

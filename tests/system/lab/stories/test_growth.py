@@ -62,7 +62,7 @@ def test_one_machine_grows_to_three(lab: Lab, snapshots: Snapshots) -> None:
 
 def test_move_takes_the_endpoint_off_loopback(lab: Lab, snapshots: Snapshots) -> None:
     scene, a = snapshots.start(lab, snapshots.single), lab["a"]
-    a.run("rm strongroom/endpoint/endpoint.json && strongroom endpoint create")
+    a.run("rm strongroom/endpoint/endpoint.json && strongroom endpoint enable")
 
     moved = find(r"the endpoint has moved to (\S+),", a.run(page("a", "store move"), lab.shares))
 

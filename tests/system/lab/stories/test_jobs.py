@@ -69,10 +69,10 @@ def test_waiting_command_holds_up_no_other_job(scene: Scene, job: jobs.Job) -> N
     ("job", "other"),
     [
         (jobs.CERTIFICATES, f"{jobs.CERTIFICATES.line} --keep-cluster-certificate"),
-        (jobs.REPOSITORY, "backup move /media/offsite --no-wait"),
+        (jobs.REPOSITORY, "backup repository move /media/offsite --no-wait"),
         (jobs.REPOSITORY, f"backup repository set /media/offsite --region-key {VAULT}/backups.key"),
         (jobs.RECEIVER, jobs.RECEIVER.line.replace("siem", "other")),
-        (jobs.SHARES, f"shares replace {VAULT}/shares --no-wait"),
+        (jobs.SHARES, f"shares rotate {VAULT}/shares --no-wait"),
     ],
     ids=["certificates", "repository", "region-store", "receiver", "shares"],
 )
@@ -96,7 +96,7 @@ def test_returning_machine_does_not_bring_a_deleted_receiver_back(scene: Scene) 
     wait_for("the deletion on b", lambda: "siem" not in lab["b"].file("hsms/*/hsm.json").read_text())
 
     lab.start("c")
-    wait_for("the end of the job", lambda: "no open job" in a.attempt("strongroom job continue").text)
+    wait_for("the end of the job", lambda: "no open job" in a.attempt("strongroom job resume").text)
     assert not any("siem" in lab[name].file("hsms/*/hsm.json").read_text() for name in "abc")
 
 
@@ -108,18 +108,18 @@ def test_returning_machine_keeps_the_certificate_that_admins_have_installed_sinc
 
     # This certificate ends before the job's one.
     a.run(f"strongroom cluster certificate request --out cluster.csr && {SIGN_REQUEST}")
-    a.run(f"strongroom cluster certificate renew --signed-cert cluster.crt --trust-anchor {CUSTOMER_CA} {ADMINS}")
+    a.run(f"strongroom cluster certificate renew --certificate cluster.crt --trust-anchor {CUSTOMER_CA} {ADMINS}")
     installed = a.run("openssl x509 -in cluster.crt -noout -serial")
 
     lab.start("c")
-    wait_for("the end of the job", lambda: "no open job" in a.attempt("strongroom job continue").text)
+    wait_for("the end of the job", lambda: "no open job" in a.attempt("strongroom job resume").text)
     wait_for("the admins' certificate", lambda: all(lab[name].run(SHOWN_SERIAL) == installed for name in "abc"))
 
 
 def test_other_name_of_the_repository_is_not_called_the_former_one(scene: Scene) -> None:
     (scene.lab.media / "link").symlink_to("offsite")
     for name in ("offsite/", "link"):
-        assert "no new backups" not in scene.lab.admins.run(scene.lab["a"], f"strongroom backup move /media/{name} --no-wait")
+        assert "no new backups" not in scene.lab.admins.run(scene.lab["a"], f"strongroom backup repository move /media/{name} --no-wait")
 
 
 def test_upgrade_needs_the_holders_on_each_machine_if_the_hand_over_is_forbidden(scene: Scene) -> None:
@@ -131,13 +131,13 @@ def test_upgrade_needs_the_holders_on_each_machine_if_the_hand_over_is_forbidden
     lab["a"].assert_refuses("true | strongroom upgrade", "needs a person on a.*restart-unsealed is off")
     lab["a"].run("strongroom ready")
     lab["a"].assert_refuses("strongroom upgrade", "needs a person on b", lab.shares)
-    lab["b"].assert_refuses("strongroom job continue", "needs a person on c", lab.shares)
-    lab["c"].run("strongroom job continue", lab.shares)
+    lab["b"].assert_refuses("strongroom job resume", "needs a person on c", lab.shares)
+    lab["c"].run("strongroom job resume", lab.shares)
     assert all(jobs.runs_installed_code(scene, lab[name]) for name in "abc")
     scene.settle()
 
 
-@pytest.mark.parametrize("command", ["upgrade", "job continue"])
+@pytest.mark.parametrize("command", ["upgrade", "job resume"])
 def test_upgrade_that_continues_a_job_also_covers_later_patches(scene: Scene, command: str) -> None:
     lab = scene.lab
     lab.admins.run(lab["a"], f"strongroom setting set restart-unsealed off {ALICE}")
@@ -159,7 +159,7 @@ def test_shares_are_replaced_after_wrong_shares_and_a_cancelled_job(scene: Scene
     lab.start("c")
     result = lab.admins.attempt(lab["a"], line)
     assert result.code == 1 and "needs a person on c" in result.text, result.text
-    lab["c"].run(f"strongroom job continue <{VAULT}/both-shares")
+    lab["c"].run(f"strongroom job resume <{VAULT}/both-shares")
     assert all(jobs.has_new_shares(scene, lab[name]) for name in "abc")
     assert "Nothing was replaced" in lab["b"].run(line)
 
@@ -205,7 +205,7 @@ def test_removal_of_a_lost_machine_finishes_a_job(scene: Scene) -> None:
     lab.cut_power("c")
     assert lab.admins.attempt(lab["a"], f"strongroom {jobs.RECEIVER.line}").code == 1
     lab.admins.run(lab["a"], "strongroom machine delete c --no-wait")
-    lab["a"].wait_until_refuses("strongroom job continue", "has no open job")
+    lab["a"].wait_until_refuses("strongroom job resume", "has no open job")
 
 
 def test_address_changes_after_the_old_one_is_gone(scene: Scene) -> None:
@@ -250,7 +250,7 @@ def test_old_site_learns_of_the_restore_before_it_is_unsealed(scene: Scene) -> N
     earlier = set((lab.media / "offsite").rglob("backup-*.json"))
     lab["x"].boot()
     lab["x"].run(f"strongroom restore --repository /media/offsite --store etcd --address {lab['x'].address} {ROOTS} {ADMINS}", lab.shares)
-    lab["x"].assert_refuses("strongroom job continue", "has no open job")
+    lab["x"].assert_refuses("strongroom job resume", "has no open job")
     wait_for("the restored cluster's own backup", lambda: set((lab.media / "offsite").rglob("backup-*.json")) - earlier)
 
     lab.power_on("ab")

@@ -115,7 +115,7 @@ def cut_power_while_keys_are_created(scene: Scene) -> None:
 
 
 def add_volume(scene: Scene) -> None:
-    """Follows "Attach a volume at each start". /srv is the lab's, so the volume is in /var."""
+    """Follows "Mount a volume at each start". /srv is the lab's, so the volume is in /var."""
     a = scene.lab["a"]
     a.run("strongroom iam user create volumes")
     user = f"arn:aws:iam::{a.run('strongroom iam account list').split()[0]}:user/volumes"
@@ -124,7 +124,7 @@ def add_volume(scene: Scene) -> None:
     own_key = f"AWS_ACCESS_KEY_ID={key['access_key_id']} AWS_SECRET_ACCESS_KEY={key['secret_access_key']}"
     a.run(f". {a.dir}/env; umask 077; env {own_key} | grep ^AWS_ >/etc/volume-data.env")
 
-    unit = blocks("use-cases/disks", "Attach a volume at each start", "text")[0]
+    unit = blocks("use-cases/disks", "Mount a volume at each start", "text")[0]
     a.run("cat >/etc/systemd/system/volume-data.service", unit.replace("postgresql@15-main", "consumer").replace("/srv/", "/var/"))
     a.run("cat >/etc/systemd/system/consumer.service; systemctl enable consumer volume-data", CONSUMER)
 

@@ -60,7 +60,7 @@ def back_up(machine: Machine) -> str:
 def expire_first_backup(site: Site, minio: Minio, first: str) -> None:
     """Every machine shows a scheduled deletion, and can cancel it."""
     a, c, client = site.lab["a"], site.lab["c"], site.lab.client
-    expire = f"strongroom backup expire --repository {minio.options('vault', 'root')}"
+    expire = f"strongroom backup prune --repository {minio.options('vault', 'root')}"
     wait_for("the backup of a", lambda: site.find_backup(c, first))
     site.call_cloudhsm(c, "delete_backup", BackupId=first)
     site.call_cloudhsm(a, "restore_backup", BackupId=first)
@@ -68,7 +68,7 @@ def expire_first_backup(site: Site, minio: Minio, first: str) -> None:
     assert re.search(f"{first} .* scheduled", client.run(f"strongroom backup list --repository {minio.options('vault', 'root')}"))
 
     client.run(expire)
-    client.assert_refuses(f"strongroom backup expire --repository {minio.options('vault', 'writer')} --keep-days 0", "keeps 1 of the backups")
+    client.assert_refuses(f"strongroom backup prune --repository {minio.options('vault', 'writer')} --keep-days 0", "keeps 1 of the backups")
     client.run(f"{expire} --keep-days 0")
     assert first not in minio.run("ls --versions s3/vault/site/")
     with pytest.raises(Denied, match="DELETED|not exist|NotFound"):
@@ -163,7 +163,7 @@ def test_backups_move_from_a_folder_to_a_bucket(lab: Lab) -> None:
     site.join(lab["c"])
     earlier = [back_up(lab[name]) for name in "abc"]
     a.run("cp /media/writer.credentials /media/ca.crt .")
-    move = f"strongroom backup move {minio.options('vault', 'writer').replace('/media/', '')} {ADMIN}"
+    move = f"strongroom backup repository move {minio.options('vault', 'writer').replace('/media/', '')} {ADMIN}"
 
     a.run("sed -i s/writer-secret/wrong-secret/ writer.credentials")
     a.assert_refuses(move, "(?i)signature|access key")

@@ -51,7 +51,7 @@ def test_lost_machine_is_replaced(scene: Scene) -> None:
     b.run("""strongroom status --json | jq -e '.limits[] | select(.name == "machines-connections") | .max > 0'""")
 
     # The logs have the caller's address, not the load balancer's.
-    a.run(page("a", "endpoint proxies set"))
+    a.run(page("a", "endpoint proxy-protocol set"))
     lab.balance()
     lab.client.wait_until_succeeds("pgrep --euid nobody --group 65534 -x haproxy")
     assert_kept(lab, scene.promises, starting=STARTING)

@@ -65,7 +65,7 @@ def test_cluster_without_a_kms_shares_its_settings(lab: Lab) -> None:
     site, a, b, c = Site(lab), lab["a"], lab["b"], lab["c"]
 
     def serve(machine: Machine) -> None:
-        machine.run(f"strongroom endpoint create --address {machine.address}")
+        machine.run(f"strongroom endpoint enable --address {machine.address}")
 
     def has_retention(machine: Machine) -> bool:
         return bool(site.call_cloudhsm(machine, "describe_clusters")["Clusters"][0]["BackupRetentionPolicy"] == RETENTION)

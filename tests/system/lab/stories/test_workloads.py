@@ -80,8 +80,8 @@ def test_only_the_trusted_service_account_decrypts(lab: Lab) -> None:
     site.join(b)
     with pytest.raises(Denied, match="IAM API is off"):
         Services(lab, a.address).aws(promises.admin, "iam", "list_roles")
-    b.run("strongroom iam api enable")
-    assert "user/admin" in a.run("strongroom iam api show")
+    b.run("strongroom iam enable")
+    assert "user/admin" in a.run("strongroom iam show")
 
     kubernetes, workstation = Kubernetes(site.services), prepare_workstation(lab)
     thumbprint = a.run("openssl x509 -in /media/all.crt -outform der | sha1sum")[:40]
@@ -99,7 +99,7 @@ def test_only_the_trusted_service_account_decrypts(lab: Lab) -> None:
     for account, token in tokens.items():
         (workstation.disk / account).write_text(token)
     pods = {name: f"AWS_ROLE_ARN={state['outputs']['role']['value']} AWS_WEB_IDENTITY_TOKEN_FILE={name} /usr/bin/python3 -B {POD}" for name in tokens}
-    put = f"strongroom iam provider create {kubernetes.issuer} --audience strongroom"
+    put = f"strongroom iam oidc-provider create {kubernetes.issuer} --audience strongroom"
     # A server that has asked the issuer before it published its keys waits five seconds.
     workstation.wait_until_succeeds(pods["orders"])
     a.run(f"{put} --ca /media/ca.crt")
@@ -107,9 +107,9 @@ def test_only_the_trusted_service_account_decrypts(lab: Lab) -> None:
     a.run(f"{put} --keys /media/keys.json")
     b.run(f"{put} --audience other")
     workstation.run(pods["orders"])
-    assert "stored" in b.run("strongroom iam provider list")
+    assert "stored" in b.run("strongroom iam oidc-provider list")
     b.run(f"{put} --system-cas")
-    assert "stored" not in a.run("strongroom iam provider list")
+    assert "stored" not in a.run("strongroom iam oidc-provider list")
 
     a.run("strongroom trail list --json --lines 999 >trail")
     for condition in (

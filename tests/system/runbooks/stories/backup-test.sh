@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `strongroom backup test` with a file and with a TPM, and when it fails or is interrupted.
+# `strongroom backup verify` with a file and with a TPM, and when it fails or is interrupted.
 # shellcheck source=tests/system/runbooks/story.sh
 . "$(dirname "$0")/../story.sh"
 set_up file
@@ -21,12 +21,12 @@ shows "KMS has used arn:"
 nothing_left
 [ "$(hsm epoch && hsm pid)" = "$before" ]
 
-fails "--user NAME" strongroom backup test
+fails "--user NAME" strongroom backup verify
 fails "unknown option --out" strongroom backup --out file test
-fails "each admin" typed strongroom backup test --as alice --user web
-fails password typed strongroom backup test --as alice --as bob --user web --password-file secrets/bob
+fails "each admin" typed strongroom backup verify --as alice --user web
+fails password typed strongroom backup verify --as alice --as bob --user web --password-file secrets/bob
 strongroom ceremony create --out other-roots --no-passphrase
-fails "have not certified" strongroom backup test --ceremony other-roots
+fails "have not certified" strongroom backup verify --ceremony other-roots
 truncate --size -1 "$newest"
 fails "was not restored" piped_test
 cp older.backup "$newest"
@@ -46,7 +46,7 @@ swtpm socket --tpm2 --tpmstate dir=tpm --server "type=unixio,path=$work/tpm/s" -
 echo $! >tpm.pid
 eventually test -S tpm/s.ctrl
 mv srv/a/backup-keys vault
-typed strongroom hsm set-root-of-trust --root-of-trust tpm2 --tpm "swtpm:path=$work/tpm/s" --share-set share-set.json 2>&1 | tee said
+typed strongroom root-of-trust set tpm2 --tpm "swtpm:path=$work/tpm/s" --share-set share-set.json 2>&1 | tee said
 grep "keeps the earlier root.key" said
 back_up
 handles() { tpm2_getcap -T "swtpm:path=$work/tpm/s" handles-persistent && tpm2_getcap -T "swtpm:path=$work/tpm/s" handles-nv-index; }
@@ -57,7 +57,7 @@ mkfifo input
 exec 3<>input
 for signal in INT KILL; do
     cat secrets/{roots,alice,bob,web} >&3
-    env --default-signal=INT strongroom backup test --as alice --as bob --user web <input 3>&- &
+    env --default-signal=INT strongroom backup verify --as alice --as bob --user web <input 3>&- &
     eventually pgrep -f "restore --state $work/srv/a/backup-test/"
     [ $signal = KILL ] || refused "another backup test" piped_test
     kill -$signal $!

@@ -27,7 +27,7 @@ touch index
 for seconds in 3 6 12 24 48 96; do
     openssl ca -batch -notext -config ca.conf -name ca -md sha256 -rand_serial -preserveDN -outdir . -in short.csr -out short.crt \
         -cert vault/ca/customerCA.crt -keyfile vault/ca/customerCA.key -passin file:secrets/roots -enddate "$(date -ud "$seconds seconds" +%y%m%d%H%M%SZ)"
-    ! typed strongroom cluster certificate renew --signed-cert short.crt --trust-anchor vault/ca/customerCA.crt --as alice --as bob || break
+    ! typed strongroom cluster certificate renew --certificate short.crt --trust-anchor vault/ca/customerCA.crt --as alice --as bob || break
 done
 eventually refused "certificate expired" strongroom status
 eventually refused expired signs web
@@ -72,9 +72,9 @@ block 2
 for file in vault/{roots,ca}/*.key; do refused 'decrypt|could not' openssl pkey -in "$file" -passin file:secrets/roots.old -noout; done
 
 entry "A share or a passphrase leaks"
-typed strongroom hsm set-root-of-trust --root-of-trust passphrase
+typed strongroom root-of-trust set passphrase
 echo hsm-secret-2 >secrets/hsm.new
-typed strongroom hsm set-root-of-trust
+typed strongroom root-of-trust set
 replace_secret hsm
 block 1
 refused "passphrase is wrong" piped_test secrets/hsm.old

@@ -21,9 +21,9 @@ entry "A share or a passphrase leaks"
 typed strongroom ceremony shares --out "$work/shm/shares" --threshold 2 --holders ana,ben,dora
 mv shm/shares secrets/shares.new
 cp secrets/shares.new/share-set.json .
-typed strongroom shares replace share-set.json
+typed strongroom shares rotate share-set.json
 replace_secret shares
-typed strongroom backup test --ceremony "$work/vault/roots" --as alice --as bob --user web # the job's own backup
+typed strongroom backup verify --ceremony "$work/vault/roots" --as alice --as bob --user web # the job's own backup
 shows 'has passed the test'
 refused "belongs to|another set" piped_test secrets/shares.old/share-[12]-*
 
@@ -40,7 +40,7 @@ typed approved cloudhsm-cli cluster certificate request --next-key --no-wait --p
 new_hash=$(grep -oE -m 1 '[0-9a-f]{64}' out)
 typed openssl x509 -req -in next.csr -CA "$ca.crt" -CAkey "$ca.key" -days 3652 -out next.crt
 typed configure-cli --next-cluster-key "$new_hash"
-typed strongroom cluster certificate renew --signed-cert next.crt --trust-anchor "$ca.crt" --as alice --wait
+typed strongroom cluster certificate renew --certificate next.crt --trust-anchor "$ca.crt" --as alice --wait
 typed configure-cli -a "$address"
 refused "is stale" strongroom connect idle.bundle --dir updated
 strongroom bundle create --out new.bundle

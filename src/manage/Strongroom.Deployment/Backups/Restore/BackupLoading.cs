@@ -4,7 +4,7 @@ using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Backups.Restore;
 
-/// <summary>Loads a backup into a blank, certified HSM. <c>restore</c>, <c>backup test</c> and the CloudHSM API all load it here.</summary>
+/// <summary>Loads a backup into a blank, certified HSM. <c>restore</c>, <c>backup verify</c> and the CloudHSM API all load it here.</summary>
 /// <param name="layout">Gets the backup's KMS. That waits in a folder of its own until it is put into use.</param>
 public sealed class BackupLoading(Layout layout, DeployedCluster cluster, IHsmCommands commands)
 {

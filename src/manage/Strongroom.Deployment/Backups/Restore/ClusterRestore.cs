@@ -291,7 +291,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         if (_parts.NeedsEnrolment)
         {
             progress.Line("The backup is from a machine without a KMS server. So the KMS serves only after an admin has also enrolled this server:");
-            progress.Command(OwnCommand.In(layout, "kms create"));
+            progress.Command(OwnCommand.In(layout, "kms enable"));
         }
 
         progress.Line("Applications keep their keys and passwords; only the HSM's address in their configuration changes.");
@@ -318,7 +318,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         }
         catch (RefusalException) when (acceptance.IsClusterAccepted)
         {
-            // The refusal names the command that does the rest, such as `kms create`.
+            // The refusal names the command that does the rest, such as `kms enable`.
             acceptance.EndRestore();
             throw;
         }

@@ -118,11 +118,9 @@ public sealed class RepositoryRestore(
             .Select(entry => entry.Backup?.Id)
             .FirstOrDefault(id => candidates.Any(backup => backup.Id == id));
 
-    private bool IsRestored(ListedBackup backup) =>
-        !ClusterRestore.HasBegun(layout) && HasJoinedHsm(backup.Entry?.Content);
+    private bool IsRestored(ListedBackup backup) => !ClusterRestore.HasBegun(layout) && HasJoinedHsm(backup.Entry?.Content);
 
-    private bool HasJoinedHsm(string? cluster) =>
-        DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.Cluster == cluster && layout.HasJoined(hsm.Id));
+    private bool HasJoinedHsm(string? cluster) => DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.Cluster == cluster && layout.HasJoined(hsm.Id));
 
     private void WarnOfGaps(ListedBackup chosen, ListedBackup[] older)
     {

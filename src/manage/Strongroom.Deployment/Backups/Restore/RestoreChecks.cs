@@ -197,7 +197,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         if (shares is not null)
         {
             progress.Note(
-                $"The new HSM uses no TPM or external key, even if {backup.Hsm} did. To use the TPM of this machine, {Options}. To use an external key, add --root-of-trust pkcs11 or kms, with --external-key. Or run `strongroom hsm set-root-of-trust` later."
+                $"The new HSM uses no TPM or external key, even if {backup.Hsm} did. To use the TPM of this machine, {Options}. To use an external key, add --root-of-trust pkcs11 or kms, with --external-key. Or run `strongroom root-of-trust set` later."
             );
         }
 

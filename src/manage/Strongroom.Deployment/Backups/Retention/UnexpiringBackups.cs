@@ -67,7 +67,7 @@ public static class UnexpiringBackups
         var regions = new RegionFiles(layout);
         var refused = record.Backups.Where(backup => backup is { IsDeleted: true, Refused: not null } && regions.RepositoryOf(backup) == region);
 
-        // `backup expire` deletes an extra backup a day after its notice, and may itself run only daily.
+        // `backup prune` deletes an extra backup a day after its notice, and may itself run only daily.
         var late = refused.Where(backup => !backup.IsExtra || now - backup.Deletion > TimeSpan.FromDays(2));
         if (NameFirst(late.Select(backup => backup.Backup)) is { } overdue)
         {
@@ -85,7 +85,7 @@ public static class UnexpiringBackups
     }
 
     private static string ToExpire(string repository) =>
-        $"Wait until the object lock ends. If the credentials can't delete, run this on another machine, with credentials that can:\n{OwnCommand.Of("backup expire", "--repository", repository, "--s3-credentials", "FILE")}";
+        $"Wait until the object lock ends. If the credentials can't delete, run this on another machine, with credentials that can:\n{OwnCommand.Of("backup prune", "--repository", repository, "--s3-credentials", "FILE")}";
 
     private static IEnumerable<Finding> FindOwn(Layout layout, ApiRecord record, DateTimeOffset now)
     {

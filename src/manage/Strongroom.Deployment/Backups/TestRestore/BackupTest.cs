@@ -21,7 +21,7 @@ using static Strongroom.Deployment.Procedures.ProcedureStep;
 namespace Strongroom.Deployment.Backups.TestRestore;
 
 /// <summary>
-/// The procedure of <c>strongroom backup test</c>: restores the newest backup into a temporary HSM, opens all its keys, and uses one of the cluster and one of
+/// The procedure of <c>strongroom backup verify</c>: restores the newest backup into a temporary HSM, opens all its keys, and uses one of the cluster and one of
 /// its KMS. It starts no supervisor and no server, because the backup's settings would connect these to production. An interrupted test begins again.
 /// </summary>
 /// <param name="ceremony">The folder of the roots that certify the temporary HSM.</param>
@@ -208,7 +208,7 @@ public sealed class BackupTest(
         else if (!isEnrolled)
         {
             progress.Warning(
-                "The KMS's keys were opened, but not used: the backup has no enrolled KMS server. After a real restore, `strongroom kms create` enrols one."
+                "The KMS's keys were opened, but not used: the backup has no enrolled KMS server. After a real restore, `strongroom kms enable` enrols one."
             );
         }
         else if (user is null)

@@ -32,7 +32,7 @@ internal static class ClusterKeyTrial
             {
                 try
                 {
-                    await session.PerformAsync(use, mechanism, key, "strongroom backup test"u8.ToArray(), cancel);
+                    await session.PerformAsync(use, mechanism, key, "strongroom backup verify"u8.ToArray(), cancel);
                     return $"{user} has {(use == Use.Sign ? "signed" : "encrypted")} with the cluster's key {ClusterKeyList.Reference(key)}";
                 }
                 catch (HsmRefusedException refused) when (refused.Rv is not (Ckr.DeviceError or Ckr.GeneralError or Ckr.FunctionFailed))

@@ -42,7 +42,7 @@ public static class DeletionNotices
             return;
         }
 
-        // `strongroom backup expire` has deleted it. An empty listing may only be an empty mount point.
+        // `strongroom backup prune` has deleted it. An empty listing may only be an empty mount point.
         if (snapshot.IsAnnounced && files.Count > 0 && !files.Keys.Any(file => file.StartsWith(snapshot.Backup + ".", StringComparison.Ordinal)))
         {
             records.ChangeBackup(snapshot.Backup, entry => entry with { IsDeleted = true });

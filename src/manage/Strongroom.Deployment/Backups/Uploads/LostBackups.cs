@@ -145,7 +145,7 @@ public sealed class LostBackups(Layout layout, string named)
         return deleted;
     }
 
-    // If the repository refuses, its notice lets `strongroom backup expire` delete the backup. The request stays, so that `strongroom doctor` names it.
+    // If the repository refuses, its notice lets `strongroom backup prune` delete the backup. The request stays, so that `strongroom doctor` names it.
     private async Task<bool> TryDeleteAsync(IBackupRepository repository, string id, CancellationToken cancel)
     {
         try

@@ -53,7 +53,7 @@ internal static class RegionUpload
         return stored;
     }
 
-    /// <exception cref="DeletionRefusedException">The repository keeps the backup. A notice then lets <c>strongroom backup expire</c> delete it.</exception>
+    /// <exception cref="DeletionRefusedException">The repository keeps the backup. A notice then lets <c>strongroom backup prune</c> delete it.</exception>
     public static async Task DeleteAsync(IBackupRepository repository, string backup, CancellationToken cancel, string ending = Notices.Deleting)
     {
         var notice = backup + ending;

@@ -88,7 +88,7 @@ internal static class RepositoryProbe
         }
         finally
         {
-            // If the repository keeps the probe, `strongroom backup expire` deletes it.
+            // If the repository keeps the probe, `strongroom backup prune` deletes it.
             await repository.DeleteAsync(name, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

@@ -130,7 +130,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
         }
     }
 
-    // Clearing Refused retries a deletion. That happens when the notice is gone, which `strongroom backup expire`
+    // Clearing Refused retries a deletion. That happens when the notice is gone, which `strongroom backup prune`
     // deletes last. It also happens for one overdue backup per round, because an object lock ends silently.
     private void RetryRefusedDeletions(BackupEntry[] stored, Dictionary<string, StoredFile> files)
     {

@@ -115,8 +115,7 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
 
     /// <summary>Whether a job with these arguments renews these HSMs, and the same kinds of certificates.</summary>
     internal bool IsFor(JsonNode arguments) =>
-        (bool?)arguments["with_cluster"] == WithCluster
-        && !Hsms.Except(arguments["hsms"]!.AsArray().Select(hsm => (string)hsm!), StringComparer.Ordinal).Any();
+        (bool?)arguments["with_cluster"] == WithCluster && !Hsms.Except(arguments["hsms"]!.AsArray().Select(hsm => (string)hsm!), StringComparer.Ordinal).Any();
 
     private static string Pack(IEnumerable<string> certificates, int maxLength)
     {

@@ -28,7 +28,9 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
     public static CertificateKind EndpointCa { get; } = new("endpoint-ca", NoAwsClient, RenewEndpoint);
     public static CertificateKind Console { get; } = new("console", "browsers refuse the console", ReplaceFile);
     public static CertificateKind ConsoleProviderCa { get; } =
-        new("console-provider-ca", "nobody logs in through the identity provider", (_, _) => "Repeat `strongroom console oidc set` with the new CA as --ca.");
+        new("console-provider-ca", "nobody logs in through the identity provider", (_, _) =>
+            "Repeat `strongroom console oidc enable` with the new CA as --ca."
+        );
     public static CertificateKind Xks { get; } = new("xks", "AWS KMS refuses the XKS proxy", ReplaceFile);
     public static CertificateKind XksClientCa { get; } = new("xks-client-ca", "the XKS proxy refuses AWS KMS", ReplaceFile);
     public static CertificateKind OwnEtcd { get; } =

@@ -57,13 +57,13 @@ public sealed class RepositoryChange(Layout layout)
         _files.RequestCheck(region);
     }
 
-    // A machine that has not done its part of an open `backup move` would later overwrite this change.
+    // A machine that has not done its part of an open `backup repository move` would later overwrite this change.
     private void RefuseDuringMove()
     {
         if (new SharedSettings(layout).FindMainCluster()?.Read()?.Records is { } records && ClusterRecords.HasOpenJob(records, JobNames.Repository))
         {
             throw new RefusalException(
-                "Nothing was changed, because a job of `strongroom backup move` is still open. Let it finish, or cancel it:",
+                "Nothing was changed, because a job of `strongroom backup repository move` is still open. Let it finish, or cancel it:",
                 OwnCommand.In(layout, "job cancel", JobNames.Repository)
             );
         }

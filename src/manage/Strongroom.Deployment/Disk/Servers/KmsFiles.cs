@@ -61,7 +61,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
 
     internal string RootFile => Path.Combine(Folder, "root.key");
 
-    public KmsRecord Require() => Read() ?? throw new RefusalException($"{layout.Root} has no KMS.", OwnCommand.In(layout, "kms create"));
+    public KmsRecord Require() => Read() ?? throw new RefusalException($"{layout.Root} has no KMS.", OwnCommand.In(layout, "kms enable"));
 
     /// <returns>Null if the deployment has no KMS.</returns>
     /// <exception cref="RefusalException">The KMS's record can't be read.</exception>

@@ -87,7 +87,7 @@ public sealed record WantedHsm
     public string? RootOfTrust { get; init; }
 }
 
-/// <summary>Another machine, with the same settings as in <c>strongroom hsm host create</c>.</summary>
+/// <summary>Another machine, with the same settings as in <c>strongroom host create</c>.</summary>
 public sealed record WantedHost
 {
     public required string Address { get; init; }

@@ -73,7 +73,7 @@ public sealed partial record FindingKind
     public static FindingKind JobOpen { get; } =
         Warning("job-open", "A job waits for a machine or for a person.", "Get all machines working, or follow the printed step: docs/operate/jobs.md");
     public static FindingKind JobFailed { get; } =
-        Fault("job-failed", "A job has stopped, because it failed on one machine.", "Remove the cause, and run `strongroom job continue`.");
+        Fault("job-failed", "A job has stopped, because it failed on one machine.", "Remove the cause, and run `strongroom job resume`.");
 
     public static FindingKind CheckFailed { get; } =
         Warning("check-failed", "A check could not run, so some findings may be missing.", "Remove the cause that `strongroom status` prints.");
@@ -583,7 +583,7 @@ public sealed partial record FindingKind
         Warning(
             "share-sets-differ",
             "The HSMs of a cluster have different sets of shares.",
-            "Keep all shares. Run `strongroom shares replace FOLDER` on a machine that has the old set.",
+            "Keep all shares. Run `strongroom shares rotate FOLDER` on a machine that has the old set.",
             isShared: true
         );
     public static FindingKind FewApprovers { get; } =
@@ -594,7 +594,7 @@ public sealed partial record FindingKind
             isShared: true
         );
     public static FindingKind TpmUnused { get; } =
-        Warning("tpm-unused", "An HSM runs without its TPM.", "If you trust the machine, run `strongroom hsm set-root-of-trust`.");
+        Warning("tpm-unused", "An HSM runs without its TPM.", "If you trust the machine, run `strongroom root-of-trust set`.");
     public static FindingKind OldRootStillOpens { get; } =
         Fault(
             "old-root-still-opens",

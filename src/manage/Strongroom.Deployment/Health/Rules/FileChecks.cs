@@ -144,7 +144,7 @@ internal static class FileChecks
                 FindingKind.SecretLeft,
                 layout.BackupTest.Root,
                 $"an interrupted backup test has left {layout.BackupTest.Root}, which can contain a backup, its root key and the secrets of its KMS server",
-                "Delete the folder, or repeat `strongroom backup test`."
+                "Delete the folder, or repeat `strongroom backup verify`."
             );
         }
 

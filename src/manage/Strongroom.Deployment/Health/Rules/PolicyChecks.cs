@@ -91,5 +91,5 @@ internal static class PolicyChecks
     private static IEnumerable<string> CheckProviders(IdentityRecord identities) =>
         from provider in identities.AllProviders()
         where !provider.ChecksAzp
-        select $"{provider.Arn} does not check the claim azp until you repeat `strongroom iam provider create`. If its tokens have azp, name that value as an audience";
+        select $"{provider.Arn} does not check the claim azp until you repeat `strongroom iam oidc-provider create`. If its tokens have azp, name that value as an audience";
 }

@@ -49,7 +49,7 @@ internal static class ServerRules
             FindingKind.KmsFailing,
             ChildReport.KmsName,
             "the KMS does not serve: this KMS server was withdrawn, or is not enrolled in its cluster",
-            $"If `strongroom kms server list` still lists it, run `strongroom kms rotate`.\nOtherwise, enrol it again:\n{OwnCommand.In(layout, "kms create")}"
+            $"If `strongroom kms server list` still lists it, run `strongroom kms rotate`.\nOtherwise, enrol it again:\n{OwnCommand.In(layout, "kms enable")}"
         );
 
     private static IEnumerable<Finding> CheckEachServer(Layout layout, DeploymentStatus status, HostFacts host)

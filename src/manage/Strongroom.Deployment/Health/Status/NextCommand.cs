@@ -21,7 +21,7 @@ public static class NextCommand
                 entry
             ),
             HsmRunState.Unaccepted when FindProcedure(directory, hsm) is { Backup: not null } restore => ToRepeat(directory, restore),
-            HsmRunState.Blank when hsm.JoinsFromElsewhere => In(directory, "hsm host enroll", "--cluster", hsm.Cluster),
+            HsmRunState.Blank when hsm.JoinsFromElsewhere => In(directory, "hsm enroll", "--cluster", hsm.Cluster),
             HsmRunState.Blank when hsm.JoinsHere => In(directory, "hsm create", ["--cluster", hsm.Cluster, .. CeremonyOption(hsm), "--as", "admin"]),
             HsmRunState.Blank => In(directory, "cluster create", ["--cluster", hsm.Cluster, .. CeremonyOption(hsm)]),
             HsmRunState.Uninitialized => In(directory, "cluster csr show", "--cluster", hsm.Cluster, "--out", "cluster.csr"),

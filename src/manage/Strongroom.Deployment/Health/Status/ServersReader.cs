@@ -72,7 +72,7 @@ internal sealed class ServersReader(Layout layout)
             if (files.Read() is not { } endpoint)
             {
                 var isLost = new KmsFiles(layout).HasServed && (!files.IsRemoved || MachineList.Find(layout) is not null);
-                return isLost ? new("", "", false, $"{files.RecordFile} is missing. Put back a copy, or run `strongroom endpoint create`") : null;
+                return isLost ? new("", "", false, $"{files.RecordFile} is missing. Put back a copy, or run `strongroom endpoint enable`") : null;
             }
 
             // Until the KMS serves, its own state names the cause.

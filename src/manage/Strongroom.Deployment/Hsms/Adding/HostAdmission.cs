@@ -51,7 +51,7 @@ public sealed class HostAdmission(Layout layout, IProgress<ProgressReport> progr
         admission.Check(application);
         if (new KmsFiles(layout).Read()?.Cluster != cluster.Cluster || new EndpointFiles(layout).Read() is not { } endpoint)
         {
-            throw new RefusalException($"This machine has no KMS for {cluster.Cluster}.", "Repeat `strongroom hsm host enroll` without --with-servers.");
+            throw new RefusalException($"This machine has no KMS for {cluster.Cluster}.", "Repeat `strongroom hsm enroll` without --with-servers.");
         }
 
         var approved = await new PendingRequests(layout, cluster).AwaitAsync(

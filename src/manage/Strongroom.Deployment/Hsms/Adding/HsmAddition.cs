@@ -104,7 +104,7 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         string[] rootOption = root is null ? [] : ["--root-of-trust", root];
         string[] fileOption = file is null ? [] : ["--out", Path.GetFullPath(file)];
         string[] serversOption = withServers ? ["--with-servers"] : [];
-        var commandToContinue = OwnCommand.In(layout, "hsm host enroll", ["--cluster", id.Value, .. rootOption, .. fileOption, .. serversOption]);
+        var commandToContinue = OwnCommand.In(layout, "hsm enroll", ["--cluster", id.Value, .. rootOption, .. fileOption, .. serversOption]);
         await _provisioner.StartAsync(hsm, commandToContinue, cancel, unsealsFromPipe: withServers);
         file ??= $"{hsm.Hsm}.application";
         return (hsm, file, await new HsmApplicant(layout, time).ApplyAsync(hsm, root is not null, Path.GetFullPath(file), cancel, withServers));

@@ -10,7 +10,7 @@ using Strongroom.Wire;
 namespace Strongroom.Deployment.Hsms.Adding;
 
 /// <summary>
-/// The cluster's side of adding an HSM. <c>hsm create</c>, <c>hsm host admit</c> with and without servers, <c>join</c> and the pool of hosts only carry the
+/// The cluster's side of adding an HSM. <c>hsm create</c>, <c>hsm admit</c> with and without servers, <c>join</c> and the pool of hosts only carry the
 /// application here, and the answer back to <see cref="HsmApplicant"/>.
 /// </summary>
 public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
@@ -83,7 +83,7 @@ public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
         if (root == HsmStatus.KeyInFile && usual != root)
         {
             throw new RefusalException(
-                $"{application.Hsm} has the root of trust {root}, and the HSMs of {application.Cluster} have {usual}: anyone who copies its directory would have the cluster's keys. On its machine, delete it with `strongroom cluster delete {application.Cluster}` and repeat `strongroom hsm host enroll` with --root-of-trust {usual}. To keep it as it is, repeat `strongroom hsm host enroll` with --root-of-trust {root}."
+                $"{application.Hsm} has the root of trust {root}, and the HSMs of {application.Cluster} have {usual}: anyone who copies its directory would have the cluster's keys. On its machine, delete it with `strongroom cluster delete {application.Cluster}` and repeat `strongroom hsm enroll` with --root-of-trust {usual}. To keep it as it is, repeat `strongroom hsm enroll` with --root-of-trust {root}."
             );
         }
     }

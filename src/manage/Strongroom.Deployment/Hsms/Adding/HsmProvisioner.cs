@@ -47,7 +47,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
     /// <summary>Starts the HSM, and unseals it if its passphrase or shares are available.</summary>
     /// <exception cref="RefusalException">The HSM does not run, or is still sealed.</exception>
     /// <param name="unsealsFromPipe">Whether piped secrets unseal it too. Released scripts for <c>cluster create</c>
-    /// and <c>hsm host enroll</c> rely on an HSM that stays sealed.</param>
+    /// and <c>hsm enroll</c> rely on an HSM that stays sealed.</param>
     public async Task<HsmRunState> StartAsync(HsmRecord hsm, string again, CancellationToken cancel, bool unsealsFromPipe = false)
     {
         try

@@ -6,7 +6,7 @@ namespace Strongroom.Deployment.Hsms.Adding;
 public sealed record SentApplication(string Cluster, string Hsm, string Address, string IdentityRequest, byte[] Application)
 {
     /// <summary>
-    /// The HSM's root of trust, if <c>hsm host enroll</c> chose it by default. Null if a person chose it, or if an earlier release wrote the application.
+    /// The HSM's root of trust, if <c>hsm enroll</c> chose it by default. Null if a person chose it, or if an earlier release wrote the application.
     /// </summary>
     public string? UnchosenRootOfTrust { get; init; }
 

@@ -51,7 +51,7 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
         }
     }
 
-    // Without this option, ssh asks at the terminal for a password or about an unknown host key. That would work for `hsm host create`, but the
+    // Without this option, ssh asks at the terminal for a password or about an unknown host key. That would work for `host create`, but the
     // server that uses the machine later has no terminal.
     private string[] BatchMode() =>
         Path.GetFileName(Reach[0]) == "ssh" && !Reach.Any(word => word.Contains("BatchMode", StringComparison.OrdinalIgnoreCase))

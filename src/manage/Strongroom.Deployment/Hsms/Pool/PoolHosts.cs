@@ -148,7 +148,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
             throw new RefusalException(
                 $"The HSMs of {cluster.Cluster} wait for a passphrase after every start, which the CloudHSM API can't type on {host.Address}.",
                 Problem.PassphraseNeeded,
-                $"hsm host enroll --cluster {cluster.Cluster} --zone {host.Zone} --address {host.Address} --root-of-trust passphrase"
+                $"hsm enroll --cluster {cluster.Cluster} --zone {host.Zone} --address {host.Address} --root-of-trust passphrase"
             );
         }
     }

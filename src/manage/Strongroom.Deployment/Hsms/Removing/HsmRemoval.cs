@@ -69,7 +69,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         }
 
         return $"{id} is on another machine, so its keys would stay on its disk. {EndsTickets} "
-            + "To avoid that, run `strongroom hsm host leave` there, and add --receipt here.";
+            + "To avoid that, run `strongroom hsm leave` there, and add --receipt here.";
     }
 
     private async Task<string?> WarnOfLocalLossAsync(HsmRecord hsm, CancellationToken cancel)

@@ -271,8 +271,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         }
     }
 
-    private string DescribeMove(string to) =>
-        MachineOperationTexts.Move(List.Member.Name, FormerAddress, to, MachinePort.PinOf(_next.Certificate));
+    private string DescribeMove(string to) => MachineOperationTexts.Move(List.Member.Name, FormerAddress, to, MachinePort.PinOf(_next.Certificate));
 
     // Whether the list has the new certificate. The others then refuse the old one, so only they may be able to tell.
     private async Task<bool> IsCommittedAsync(CancellationToken cancel)

@@ -74,7 +74,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
 
         string[] options = ["--port", $"{endpoint.Port}", "--region", endpoint.Region, .. endpoint.AllNames.SelectMany(name => new[] { "--host-name", name })];
         var remove = $"rm {ShellWord.Quote(Path.Combine(files.Folder, "endpoint.json"))}";
-        return [remove, OwnCommand.In(layout, "endpoint create", ["--address", address, .. options])];
+        return [remove, OwnCommand.In(layout, "endpoint enable", ["--address", address, .. options])];
     }
 
     // This state is in strongroom.json, not the journal: the supervisor must not start the HSMs during the copy.

@@ -75,9 +75,7 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         var requests = new PendingRequests(run.Layout, run.Cluster);
         for (var index = 1; index < groups.Length; index++)
         {
-            var hasBegun = openJob is null
-                ? await requests.FindAsync(groups[index].OperationText, cancel) is not null
-                : groups[index].IsFor(openJob);
+            var hasBegun = openJob is null ? await requests.FindAsync(groups[index].OperationText, cancel) is not null : groups[index].IsFor(openJob);
             if (hasBegun)
             {
                 return groups[index..];

@@ -10,17 +10,17 @@ internal sealed record JobKind(string Name, string Command, params Func<JobTurn,
     public static JobKind[] All { get; } =
     [
         new(JobNames.Restart, "upgrade", RestartJob.Restart),
-        new(JobNames.Shares, "shares replace", SharesJob.Replace)
+        new(JobNames.Shares, "shares rotate", SharesJob.Replace)
         {
             UntilDone = "Keep the old shares until every HSM has changed.",
             CloseAsync = (run, _, cancel) => SharesJob.CloseAsync(run, cancel),
         },
         new(JobNames.Certificates, "certificate renew", CertificateJob.Install),
-        new(JobNames.Repository, "backup move", RepositoryJob.Probe, RepositoryJob.Move)
+        new(JobNames.Repository, "backup repository move", RepositoryJob.Probe, RepositoryJob.Move)
         {
             UntilDone = "Once one machine uses the new repository, all follow it. Keep the former one until every machine has copied its backups.",
             CloseAsync = RepositoryJob.CloseAsync,
-            ToUndo = arguments => ("backup move", ["FORMER-LOCATION", "--region", (string)arguments["region"]!]),
+            ToUndo = arguments => ("backup repository move", ["FORMER-LOCATION", "--region", (string)arguments["region"]!]),
         },
         new(JobNames.Receiver, "audit receiver create", ReceiverJob.Probe, ReceiverJob.Add)
         {

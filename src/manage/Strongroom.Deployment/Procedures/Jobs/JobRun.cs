@@ -92,7 +92,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         {
             throw new RefusalException(
                 $"The job {name} is still open, with other arguments.",
-                $"Finish it, or cancel it:\n{OwnCommand.In(layout, "job continue", name)}\n{OwnCommand.In(layout, "job cancel", name)}"
+                $"Finish it, or cancel it:\n{OwnCommand.In(layout, "job resume", name)}\n{OwnCommand.In(layout, "job cancel", name)}"
             );
         }
 

@@ -66,7 +66,7 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
         }
 
         var text = $"the job {name} is open, and waits for {JobProgress.TitlesOf(state.Unfinished)}";
-        var command = OwnCommand.In(layout, "job continue", name);
+        var command = OwnCommand.In(layout, "job resume", name);
         return new(FindingKind.JobOpen, name, text, $"{UntilDone(state)}To see its progress, run:\n{command}");
     }
 
@@ -91,7 +91,7 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
     private static RefusalException? FindReasonToStop(Layout layout, JobProgress state, bool mayAskHere)
     {
         var name = state.Job.Name;
-        var continueCommand = OwnCommand.In(layout, "job continue", name);
+        var continueCommand = OwnCommand.In(layout, "job resume", name);
         if (state.Failed is { } failed)
         {
             return new(
@@ -111,7 +111,7 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
         {
             return new(
                 $"The job {name} needs a person on {next.Title}: {Printable.Text(next.Part.Cause.ReplaceLineEndings(" "))}",
-                $"Run this in a terminal there:\n{(next.IsHere ? continueCommand : OwnCommand.Elsewhere(layout.Root, "job continue", name))}"
+                $"Run this in a terminal there:\n{(next.IsHere ? continueCommand : OwnCommand.Elsewhere(layout.Root, "job resume", name))}"
             );
         }
 

@@ -68,9 +68,7 @@ public static class ReceiverJob
     /// <exception cref="RefusalException">There is no such receiver, or admins must still approve the change.</exception>
     public static void Delete(JobRun run, string name)
     {
-        run.Records.Shared.Change(records =>
-            records.With(SharedValue.Kind, WithoutReceiver(records.Find(SharedValue.Kind, Setting), name))
-        );
+        run.Records.Shared.Change(records => records.With(SharedValue.Kind, WithoutReceiver(records.Find(SharedValue.Kind, Setting), name)));
         new SharedSettings(run.Layout).UpdateHsms(run.Cluster.Cluster);
         run.Progress.Done($"deleted the receiver {name}");
         run.Progress.Line("Each HSM sends to it until its next start. Run on each machine, one after the other:");

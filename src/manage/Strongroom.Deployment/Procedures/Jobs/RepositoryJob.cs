@@ -11,7 +11,7 @@ using static Strongroom.Deployment.Procedures.ProcedureStep;
 
 namespace Strongroom.Deployment.Procedures.Jobs;
 
-/// <summary>The job of <c>strongroom backup move</c>. No machine uses the new repository before all have written to it, so no backup fails.</summary>
+/// <summary>The job of <c>strongroom backup repository move</c>. No machine uses the new repository before all have written to it, so no backup fails.</summary>
 public static class RepositoryJob
 {
     private static readonly TimeSpan LogsCopiedWithin = TimeSpan.FromHours(1);

@@ -11,7 +11,7 @@ using static Strongroom.Deployment.Procedures.ProcedureStep;
 namespace Strongroom.Deployment.Procedures.Jobs;
 
 /// <summary>
-/// The job of <c>strongroom shares replace</c>. The holders of both sets show their shares to the first HSM. The other HSMs need no share, because they only
+/// The job of <c>strongroom shares rotate</c>. The holders of both sets show their shares to the first HSM. The other HSMs need no share, because they only
 /// encrypt their root keys for the new set's public key.
 /// </summary>
 public static class SharesJob

@@ -39,7 +39,7 @@ public static class ServiceFolders
                 FindingKind.BackupsNotStored,
                 service,
                 $"the service {service} can't write to {record.Store}, because its sandbox protects that folder",
-                "Mount the repository at another path, such as /mnt/backups, and name it with `strongroom backup move`."
+                "Mount the repository at another path, such as /mnt/backups, and name it with `strongroom backup repository move`."
             );
         }
 

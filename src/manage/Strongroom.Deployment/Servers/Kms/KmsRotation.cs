@@ -138,7 +138,7 @@ public sealed class KmsRotation(
         {
             throw new RefusalException(
                 $"{kms.Server} is not enrolled in {kms.Cluster}. Enrol it, and then repeat this command:",
-                OwnCommand.In(layout, "kms create", "--cluster", kms.Cluster)
+                OwnCommand.In(layout, "kms enable", "--cluster", kms.Cluster)
             );
         }
     }

@@ -29,7 +29,7 @@ public sealed class KmsServerWithdrawal(Layout layout, HsmClient admin, Func<App
         if (new KmsFiles(layout).Read() is { } localKms && localKms.Server == server)
         {
             progress.Line("This is the server of this machine. To enrol it again with a new identity:");
-            progress.Command(OwnCommand.In(layout, "kms create", "--cluster", localKms.Cluster));
+            progress.Command(OwnCommand.In(layout, "kms enable", "--cluster", localKms.Cluster));
         }
 
         if (await ReadOrderedEpochAsync(cancel) > orderedBefore)

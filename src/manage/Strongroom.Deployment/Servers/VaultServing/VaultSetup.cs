@@ -197,7 +197,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         return answer.Text("CiphertextBlob");
     }
 
-    // The key is named as at the secret's creation, or by the id that `vault list` shows.
+    // The key is named as at the secret's creation, or by the id that `vault secret list` shows.
     private static bool HasDataKeyUnder(VaultSecret secret, string kmsKey) =>
         secret.Ciphertext is not null && (secret.Key == kmsKey || SecretKeyUse.Of(secret)?.KeyId == kmsKey);
 

@@ -19,5 +19,5 @@ ok enabled $KEY
 $ strongroom iam access-key list
 $KEY guarded $ACCOUNT … active
 $ strongroom setting set approve-rights off $ADMINS
-$ until strongroom iam api enable
-$ strongroom iam api disable
+$ until strongroom iam enable
+$ strongroom iam disable

@@ -67,25 +67,25 @@ $ strongroom backup create --region xx-central-1
 $PWD/repository/backup-
 aws cloudhsmv2 describe-backups --region xx-central-1
 ! To try it
-$ strongroom backup test --password-file $PASSWORD $ADMINS
+$ strongroom backup verify --password-file $PASSWORD $ADMINS
 2> --password-file is for a crypto user.
 [exit 1]
-$ strongroom backup test $ADMINS
+$ strongroom backup verify $ADMINS
 2> Only a crypto user can use the keys of $CLUSTER.
 [exit 1]
-$ strongroom backup test --user tester --client-key $PASSWORD $ADMINS
+$ strongroom backup verify --user tester --client-key $PASSWORD $ADMINS
 2> --client-key is for a client certificate.
 [exit 1]
-$ strongroom backup test --user tester --client-cert $PASSWORD $ADMINS
+$ strongroom backup verify --user tester --client-cert $PASSWORD $ADMINS
 2> Cannot read the client certificate $PASSWORD
 [exit 1]
-$ strongroom backup test --user tester --client-cert safe/customerCA.crt --client-key missing.key $ADMINS
+$ strongroom backup verify --user tester --client-cert safe/customerCA.crt --client-key missing.key $ADMINS
 2> missing.key
 [exit 1]
-$ strongroom backup test --user tester --ceremony missing $ADMINS
+$ strongroom backup verify --user tester --ceremony missing $ADMINS
 2> There are no identity CAs in $PWD/missing.
 [exit 1]
-$ strongroom backup test --user tester --password-file $PASSWORD $ADMINS
+$ strongroom backup verify --user tester --password-file $PASSWORD $ADMINS
 from $PWD/repository
 the admins have accepted the copy at epoch 1, sequence
 the temporary HSM has opened every key
@@ -93,16 +93,16 @@ the temporary HSM has opened every key
 ! has passed the test
 ! would be lost with this machine
 [exit 1]
-$ strongroom backup test --user encrypter --password-file $PASSWORD $ADMINS
+$ strongroom backup verify --user encrypter --password-file $PASSWORD $ADMINS
 the admins have accepted the copy
 has passed the test
 
 # The former repository names the new one, until the backups move back.
 $ mkdir next
-$ strongroom backup move next $ADMINS
+$ strongroom backup repository move next $ADMINS
 $ strongroom backup list --repository repository
 2> the backups of $CLUSTER have moved to "$PWD/next"
-$ strongroom backup move repository $ADMINS
+$ strongroom backup repository move repository $ADMINS
 $ ls repository
 ! .moved
 $ strongroom restore --repository next --region-key $REGION_KEY --dry-run --dir nowhere
@@ -259,15 +259,15 @@ $ strongroom backup list --repository no-backups
 [exit 1]
 
 # An expiry fails when its repository or its options are wrong, but not because of damaged backups.
-$ strongroom backup expire --repository damaged
+$ strongroom backup prune --repository damaged
 ok deleted 0 of 2 backups
-$ strongroom backup expire --repository no-backups
+$ strongroom backup prune --repository no-backups
 2> has no backups
 [exit 1]
-$ strongroom backup expire --repository repository --keep-days 3651
+$ strongroom backup prune --repository repository --keep-days 3651
 2> Backups can be kept for 0 to 3650 days
 [exit 1]
-$ strongroom backup expire --repository repository --including-last-of cluster-abcdefghijk
+$ strongroom backup prune --repository repository --including-last-of cluster-abcdefghijk
 2> has no backup of cluster-abcdefghijk.
 [exit 1]
 
@@ -275,17 +275,17 @@ $ strongroom backup expire --repository repository --including-last-of cluster-a
 $ touch repository/$BACKUP.deleting
 $ strongroom backup list --repository repository
 $BACKUP … scheduled
-$ strongroom backup expire
+$ strongroom backup prune
 2> Option '--repository' is required.
 [exit 1]
-$ strongroom backup expire --repository repository
+$ strongroom backup prune --repository repository
 ok deleted 0 of 1 backups
 2> they stay until they are 90 days old
-$ strongroom backup expire --repository repository --keep-days 0
+$ strongroom backup prune --repository repository --keep-days 0
 $BACKUP stays, because it is the last whole backup
-$ strongroom backup expire --repository repository --keep-days 0 --including-last-of $CLUSTER --dry-run
+$ strongroom backup prune --repository repository --keep-days 0 --including-last-of $CLUSTER --dry-run
 $BACKUP would be deleted.
-$ strongroom backup expire --repository repository --keep-days 0 --including-last-of $CLUSTER
+$ strongroom backup prune --repository repository --keep-days 0 --including-last-of $CLUSTER
 ok deleted 1 of 1 backups
 $ strongroom backup list --repository repository
 [exit 1]

@@ -27,14 +27,14 @@ $ strongroom ceremony renew --dir nowhere
 
 $ strongroom shares create --out shares --holders ann,ben,cem --threshold 2
 cluster create --root-of-trust shares --share-set $PWD/shares
-shares replace $PWD/shares
+shares rotate $PWD/shares
 $ ls shares
 ann
 ben
 cem
 $ grep threshold shares/share-set.json
 "threshold": 2
-$ strongroom shares replace shares
+$ strongroom shares rotate shares
 2> The root of trust of $HSM is file, so only its own machine can change it.
 2> --share-set $PWD/shares
 [exit 1]

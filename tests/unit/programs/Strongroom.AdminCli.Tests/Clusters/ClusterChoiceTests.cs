@@ -19,13 +19,13 @@ public sealed class ClusterChoiceTests
     [InlineData("admin create ann --password-file file", "admin delete ann", "quorum show", "quorum set 2")]
     [InlineData("app create web --out new", "app rotate web --out new", "bundle create --out new")]
     [InlineData("app list", "app show web", "app revoke web", "app delete web")]
-    [InlineData("backup create", "backup test", "store accept", "store move --machine one")]
+    [InlineData("backup create", "backup verify", "store accept", "store move --machine one")]
     [InlineData("cluster certificate request --out new", "hsm certificate renew", "ceremony renew", "etcd certificate renew")]
-    [InlineData("cluster certificate renew --signed-cert file --trust-anchor file", "cluster client-ca renew --trust-anchor file")]
+    [InlineData("cluster certificate renew --certificate file --trust-anchor file", "cluster client-ca renew --trust-anchor file")]
     [InlineData("cluster csr show", "cluster certificate export", "cluster list", "cluster key rotate")]
-    [InlineData("cluster initialize --signed-cert file --trust-anchor file", "cluster activate")]
-    [InlineData("hsm set-address --address 127.0.0.2", "hsm set-root-of-trust")]
-    [InlineData("setting list", "setting set auto-join on", "key trust escrow", "key distrust escrow")]
+    [InlineData("cluster initialize --certificate file --trust-anchor file", "cluster activate")]
+    [InlineData("hsm set-address --address 127.0.0.2", "root-of-trust set")]
+    [InlineData("setting list", "setting set auto-join on", "key trust escrow", "key untrust escrow")]
     [InlineData("user create ann", "user list", "user delete ann", "user change-password ann")]
     public async Task Command_refuses_a_cluster_that_the_deployment_lacks(params string[] lines)
     {

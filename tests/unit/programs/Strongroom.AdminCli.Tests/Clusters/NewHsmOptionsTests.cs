@@ -33,7 +33,7 @@ public sealed class NewHsmOptionsTests
     [InlineData("cluster create --external-key pkcs11:?PIN-VALUE=1", "pin-value is not supported.")]
     [InlineData("cluster create --mode fips", "'fips'")]
     [InlineData("cluster create --store mysql", "'mysql'")]
-    [InlineData("hsm set-root-of-trust --root-of-trust file", "'file'")]
+    [InlineData("root-of-trust set file", "'file'")]
     public void Invalid_value_is_refused_before_the_command_runs(string line, string cause)
     {
         using var folder = new IdleFolder();

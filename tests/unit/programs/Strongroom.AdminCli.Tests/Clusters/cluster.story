@@ -60,13 +60,13 @@ $ test -s both.csr
 $ strongroom cluster csr show --out cluster.csr
 ok wrote cluster.csr
 openssl x509 -req -days 3652 -in cluster.csr -CA
-cluster initialize --dir $PWD/a --cluster $CLUSTER --signed-cert cluster.crt --trust-anchor customerCA.crt
+cluster initialize --dir $PWD/a --cluster $CLUSTER --certificate cluster.crt --trust-anchor customerCA.crt
 ! BEGIN CERTIFICATE REQUEST
 $ openssl x509 -req -days 30 -in cluster.csr -CA safe/customerCA.crt -CAkey safe/customerCA.key -out cluster.crt
-$ strongroom cluster initialize --signed-cert cluster.crt --trust-anchor safe/owner-root.crt
+$ strongroom cluster initialize --certificate cluster.crt --trust-anchor safe/owner-root.crt
 2> The HSM refused
 [exit 1]
-$ strongroom cluster initialize --signed-cert cluster.crt --trust-anchor safe/customerCA.crt
+$ strongroom cluster initialize --certificate cluster.crt --trust-anchor safe/customerCA.crt
 ok $CLUSTER is initialised
 cluster activate --dir $PWD/a --cluster $CLUSTER
 $ strongroom cluster create --ceremony safe --address $MACHINE_ADDRESS
@@ -102,15 +102,15 @@ $CLUSTER … 29
 $ strongroom cluster certificate request --out renewal.csr
 ok wrote renewal.csr
 openssl x509 -req -in renewal.csr -CA renewedCA.crt
-cluster certificate renew --dir $PWD/a --cluster $CLUSTER --signed-cert cluster.crt --trust-anchor renewedCA.crt
+cluster certificate renew --dir $PWD/a --cluster $CLUSTER --certificate cluster.crt --trust-anchor renewedCA.crt
 $ openssl x509 -req -days 200 -in renewal.csr -CA safe/customerCA.crt -CAkey safe/customerCA.key -out renewed.crt
-$ strongroom cluster certificate renew --signed-cert renewed.crt --trust-anchor safe/customerCA.crt --wait --approval unused.token
+$ strongroom cluster certificate renew --certificate renewed.crt --trust-anchor safe/customerCA.crt --wait --approval unused.token
 2> --wait is for a request that other admins approve.
 [exit 1]
 $ strongroom cluster client-ca renew --trust-anchor safe/customerCA.crt --wait --approval unused.token
 2> --wait is for a request that other admins approve.
 [exit 1]
-$ strongroom cluster certificate renew --signed-cert renewed.crt --trust-anchor safe/customerCA.crt $ADMIN
+$ strongroom cluster certificate renew --certificate renewed.crt --trust-anchor safe/customerCA.crt $ADMIN
 ok the cluster has its new certificate
 $ strongroom certificate list --json
 "days_left": 199

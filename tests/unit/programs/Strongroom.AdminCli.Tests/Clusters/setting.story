@@ -24,7 +24,7 @@ $ strongroom key trust nothing $ADMINS
 [exit 1]
 $ strongroom key trust escrow $ADMINS
 ok the key $KEY is trusted
-$ strongroom key distrust $KEY $ADMINS
+$ strongroom key untrust $KEY $ADMINS
 ok the key $KEY is not trusted
 $ strongroom audit list --hsm-key $KEY $ADMIN
 CKR_OK … CKA_TRUSTED=true

@@ -53,9 +53,6 @@ public sealed class HsmCommandTests
 
         var printed = await Printed.RunAsync(machine.Layout.Root, "hsm list");
 
-        Assert.EndsWith(
-            $"{active.Name} a 127.0.0.1 ACTIVE\n{failed.Name} a 127.0.0.1 DEGRADED\n{failed.Name}: the cause",
-            printed.Text
-        );
+        Assert.EndsWith($"{active.Name} a 127.0.0.1 ACTIVE\n{failed.Name} a 127.0.0.1 DEGRADED\n{failed.Name}: the cause", printed.Text);
     }
 }

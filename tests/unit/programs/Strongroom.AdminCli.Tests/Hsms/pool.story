@@ -1,13 +1,13 @@
 # `true` and `false` stand for a machine that answers and one that does not.
 $ mkdir here
 $ export STRONGROOM_DIR=$PWD/here FILES="--etcd-ca /ca --etcd-cert /cert --etcd-key /key"
-$ strongroom hsm host create host --reach true $FILES
+$ strongroom host create host --reach true $FILES
 2> 'host' is not an IP address.
 [exit 1]
-$ strongroom hsm host create 127.0.0.9 --reach false $FILES
+$ strongroom host create 127.0.0.9 --reach false $FILES
 2> 127.0.0.9: false failed
 [exit 1]
-$ strongroom hsm host create 127.0.0.9 --zone c --reach 'true  word' --remote-dir /there $FILES
+$ strongroom host create 127.0.0.9 --zone c --reach 'true  word' --remote-dir /there $FILES
 ok HSMs in zone c are made on 127.0.0.9
 $ cat here/hosts.json
 "127.0.0.9"
@@ -19,10 +19,10 @@ $ cat here/hosts.json
 "/cert"
 "/key"
 ! ""
-$ strongroom hsm host list --json
+$ strongroom host list --json
 "address": "127.0.0.9", "zone": "c", "directory": "/there", "hsms": []
 ! word
-$ strongroom hsm host delete 127.0.0.9
+$ strongroom host delete 127.0.0.9
 ok 127.0.0.9 gets no more HSMs
 $ cat here/hosts.json
 ! 127.0.0.9
@@ -46,7 +46,7 @@ $ mkdir -p here/hsms/$A here/hsms/$B && cat > here/strongroom.json
 <  "hsms": [{"hsm": "$A", "cluster": "$ONE", "address": "127.0.0.2", "root_of_trust": "file", "zone": "a"},
 <  {"hsm": "$B", "cluster": "$TWO", "address": "127.0.0.3", "root_of_trust": "passphrase", "zone": "a"}]}
 $ echo '{"store": "etcd://127.0.0.1:1"}' | tee here/hsms/$A/hsm.json here/hsms/$B/hsm.json
-$ strongroom hsm host create 127.0.0.9 --reach true $FILES
+$ strongroom host create 127.0.0.9 --reach true $FILES
 ok HSMs in zone b are made on 127.0.0.9
 2> This does not apply to $TWO, whose HSMs wait for a passphrase.
 ! $ONE

@@ -91,7 +91,7 @@ public sealed class IamCommandTests : IDisposable
     public async Task Role_is_created_in_its_account_and_the_console_finds_it_there()
     {
         await RunAsync($"account create {Account}");
-        await RunAsync($"role create auditor --trust-policy trust {InAccount}");
+        await RunAsync($"role create auditor --trust-policy-file trust {InAccount}");
         var role = Stored.FindRole(Account, "auditor");
         var listed = await FindAsync("role");
         Assert.Equal(
@@ -118,7 +118,7 @@ public sealed class IamCommandTests : IDisposable
         // With stored keys, nothing connects to the issuer.
         await File.WriteAllTextAsync(_folder["keys"], Keys, TestContext.Current.CancellationToken);
         await RunAsync($"account create {Account}");
-        await ChangeAsync("user create app", "group create team", "group add team --user app", "role create job --trust-policy trust");
+        await ChangeAsync("user create app", "group create team", "group add team --user app", "role create job --trust-policy-file trust");
         await ChangeAsync("role set job --longest-session 4000", "oidc-provider create https://ci.test --audience a --keys keys");
         await ChangeAsync("policy create g --group team --policy-file listing", "policy create r --role job --policy-file listing");
 
@@ -217,12 +217,14 @@ public sealed class IamCommandTests : IDisposable
         );
 
         Assert.StartsWith("The IAM API is on.", await RunAsync("show"), StringComparison.Ordinal);
-        Assert.True((bool)JsonNode.Parse((await Printed.RunAsync(_folder.Path, "iam api show --json")).Results)!["enabled"]!);
-        Assert.Contains("the IAM API is always on.", (await Printed.RunAsync(_folder.Path, "iam api disable")).Errors, StringComparison.Ordinal);
+        Assert.True((bool)JsonNode.Parse((await Printed.RunAsync(_folder.Path, "iam show --json")).Results)!["enabled"]!);
+        Assert.Contains("the IAM API is always on.", (await Printed.RunAsync(_folder.Path, "iam disable")).Errors, StringComparison.Ordinal);
     }
 
     private WebConsole.ProviderSettings ReadProvider(IEnumerable<string> options) =>
-        ProviderCommand.Read(RealCommands.Root.Parse($"console oidc set https://login.test --dir {_folder.Path} {InAccount} {string.Join(' ', options)}"));
+        ProviderCommand.Read(
+            RealCommands.Root.Parse($"console oidc enable --issuer https://login.test --dir {_folder.Path} {InAccount} {string.Join(' ', options)}")
+        );
 
     private async Task<JsonNode> FindAsync(string kind)
     {

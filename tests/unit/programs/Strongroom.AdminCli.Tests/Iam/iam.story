@@ -62,7 +62,7 @@ $ cat > trust.json
 $ cat > web.json
 < {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "sts:AssumeRoleWithWebIdentity",
 <   "Principal": {"Federated": "arn:aws:iam::$ACCOUNT:oidc-provider/ci.test"}, "Condition": {"StringEquals": {"ci.test:sub": "job"}}}]}
-$ strongroom iam role create lister --trust-policy trust.json --path /team/ --longest-session 7200
+$ strongroom iam role create lister --trust-policy-file trust.json --path /team/ --longest-session 7200
 ok created the role arn:aws:iam::$ACCOUNT:role/team/lister
 $ strongroom iam policy create listing --role lister --policy-file list.json
 $ strongroom iam role list
@@ -73,14 +73,14 @@ listing group readers $ACCOUNT
 $ strongroom iam policy list --json
 "name": "listing", "document": "{…ListKeys…", "role": "lister"
 "group": "readers"
-$ strongroom iam role update lister
+$ strongroom iam role set lister
 2> Nothing would change
 [exit 1]
-$ strongroom iam role update lister --trust-policy web.json
+$ strongroom iam role set lister --trust-policy-file web.json
 2> oidc-provider/ci.test, which is not registered.
 $ strongroom iam role list --json
 "longest_session": 7200, "trust": "…WithWebIdentity…", "policies": [ "listing" ]
-$ strongroom iam role update lister --longest-session 4000
+$ strongroom iam role set lister --longest-session 4000
 ok changed the role arn:aws:iam::$ACCOUNT:role/team/lister
 $ strongroom iam role list --json
 "longest_session": 4000, "trust": "…WithWebIdentity…"
@@ -88,41 +88,41 @@ $ strongroom iam role list --json
 # With stored keys, nothing connects to the issuer. The key is that of RFC 7517, A.1.
 $ cat > keys.json
 < {"keys": [{"kty": "EC", "crv": "P-256", "kid": "1", "x": "MKBCTNIcKUSDii11ySs3526iDZ8AiTo7Tu6KPAqv7D4", "y": "4Etl6SRW2YiLUrN5vfvVHuhp7x8PxltmWWlbbM4IFyM"}]}
-$ strongroom iam provider create https://ci.test --audience one --keys keys.json --system-cas
+$ strongroom iam oidc-provider create https://ci.test --audience one --keys keys.json --system-cas
 2> --system-cas can't be combined with --keys or --ca.
 [exit 1]
-$ strongroom iam provider create https://ci.test --audience one --keys missing.json
+$ strongroom iam oidc-provider create https://ci.test --audience one --keys missing.json
 2> missing.json does not exist.
 [exit 1]
-$ strongroom iam provider create https://ci.test --audience one --ca missing.crt --system-cas
+$ strongroom iam oidc-provider create https://ci.test --audience one --ca missing.crt --system-cas
 2> --system-cas can't be combined with --keys or --ca.
 [exit 1]
-$ strongroom iam provider create https://ci.test --audience one --keys keys.json --ca keys.json
+$ strongroom iam oidc-provider create https://ci.test --audience one --keys keys.json --ca keys.json
 2> The CA's file must have valid certificates in PEM.
 [exit 1]
 $ printf '%262144s' x > longest.json && printf '%262145s' x > long.json
-$ strongroom iam provider create https://ci.test --audience one --keys longest.json
+$ strongroom iam oidc-provider create https://ci.test --audience one --keys longest.json
 2> The keys are not a JSON Web Key Set
 [exit 1]
-$ strongroom iam provider create https://ci.test --audience one --keys long.json
+$ strongroom iam oidc-provider create https://ci.test --audience one --keys long.json
 2> long.json has more than 262144 bytes.
 [exit 1]
-$ strongroom iam provider create https://ci.test --audience one --audience two --keys keys.json
+$ strongroom iam oidc-provider create https://ci.test --audience one --audience two --keys keys.json
 ok trust policies can name arn:aws:iam::$ACCOUNT:oidc-provider/ci.test
 ! can't be fetched
-$ strongroom iam provider list
+$ strongroom iam oidc-provider list
 oidc-provider/ci.test one, two stored
-$ strongroom iam provider delete https://ci.test
+$ strongroom iam oidc-provider delete https://ci.test
 ok deleted the provider https://ci.test
-$ strongroom iam provider list
+$ strongroom iam oidc-provider list
 ! ci.test
 
-$ strongroom iam api enable
+$ strongroom iam enable
 The IAM API is on.
 arn:aws:iam::$ACCOUNT:user/admin
-$ strongroom iam api disable
+$ strongroom iam disable
 ok the IAM API is off
-$ strongroom iam api show
+$ strongroom iam show
 The IAM API is off.
 $ strongroom iam session revoke
 ok all sessions have ended

@@ -85,7 +85,7 @@ public sealed class KmipCommandTests
         );
         Assert.Equal("""RestoreKmipObject {"ObjectId":"1","Scope":"s","Activate":false,"AllowGet":true,"KeepNames":true}""", kms.Requests);
 
-        var moved = await kms.RunAsync("kmip scope move s --kms-key k", """{"Scope": "s", "After": "7"}""", """{"Scope": "s"}""");
+        var moved = await kms.RunAsync("kmip scope set s --kms-key k", """{"Scope": "s", "After": "7"}""", """{"Scope": "s"}""");
         Assert.StartsWith("ok all objects of the scope s are encrypted under k\nMake a backup", moved.Text, StringComparison.Ordinal);
         Assert.Equal(
             """

@@ -81,10 +81,10 @@ $ strongroom migrate kmip $FROM --to $ADDRESS:15696/path --to-client renewed --d
 2> '$ADDRESS:15696/path' does not have the form HOST:PORT.
 [exit 1]
 
-$ strongroom kmip object rename $ID --scope archive --new-name one
+$ strongroom kmip object rename $ID --scope archive one
 2> NotFoundException
 [exit 1]
-$ strongroom kmip object rename $ID --new-name one --new-name two
+$ strongroom kmip object rename $ID one two
 has these names: one, two
 $ strongroom kmip object revoke $OLD
 of the scope archive is Deactivated.
@@ -117,7 +117,7 @@ $ strongroom kms access show $KEY
 2> Ignoring AWS_PROFILE, and acting as the IAM user admin.
 $ unset AWS_PROFILE
 
-$ strongroom kmip scope move mysql --kms-key $KEY
+$ strongroom kmip scope set mysql --kms-key $KEY
 $ strongroom kmip scope list
 mysql 1 1 $KEY arn
 $ strongroom kmip client revoke db2

@@ -42,7 +42,7 @@ $ strongroom kms record restore --from-dir rescue --kmip-object 1 $ADMINS
 2> rescue has no records of a KMS.
 [exit 1]
 
-$ strongroom kms create $ADMINS
+$ strongroom kms enable $ADMINS
 2> already has a KMS; its keys are made in $CLUSTER. To give its server a new identity
 [exit 1]
 $ strongroom kms server list $ADMIN

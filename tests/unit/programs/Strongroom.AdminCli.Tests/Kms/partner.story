@@ -39,25 +39,25 @@ $ kms CreateKey '{"MultiRegion": true}'
 "KeyId": "{KEY}"
 $ kms Encrypt '{"KeyId": "$KEY", "Plaintext": "c2VjcmV0"}'
 "CiphertextBlob": "{BLOB}"
-$ strongroom kms key send $KEY --address-file paris.address --out key.parcel
+$ strongroom kms key export $KEY --address-file paris.address --out key.parcel
 $KEY is in key.parcel
-kms key receive key.parcel
-$ strongroom kms key send $KEY --address-file paris.address --out key.parcel
+kms key import key.parcel
+$ strongroom kms key export $KEY --address-file paris.address --out key.parcel
 2> key.parcel is there already.
 [exit 1]
-$ strongroom kms key send $KEY --address-file paris.address --out other.parcel --account 999988887777
+$ strongroom kms key export $KEY --address-file paris.address --out other.parcel --account 999988887777
 $ strongroom kms partner delete paris $ADMINS
 ok no more keys are sent to paris or taken from it
-$ strongroom kms key send $KEY --address-file paris.address --out late.parcel
+$ strongroom kms key export $KEY --address-file paris.address --out late.parcel
 2> The KMS refused SendKey
 [exit 1]
 
 $ . paris/env && export AWS_REGION=eu-west-3
 $ until strongroom ready
-$ strongroom kms key receive other.parcel
+$ strongroom kms key import other.parcel
 2> The KMS refused ReceiveKey
 [exit 1]
-$ strongroom kms key receive key.parcel
+$ strongroom kms key import key.parcel
 ok this cluster has arn:aws:kms:eu-west-3:…:key/$KEY
 $ kms Decrypt '{"CiphertextBlob": "$BLOB"}'
 "Plaintext": "c2VjcmV0"
@@ -68,14 +68,14 @@ of this machine {SERVER}
 $ strongroom kms server delete $SERVER $ADMINS
 ok $SERVER may no longer use keys
 This is the server of this machine.
-kms create --dir $PWD/paris --cluster
+kms enable --dir $PWD/paris --cluster
 kms rotate --dir $PWD/paris
 $ strongroom kms server list $ADMIN
 ! $SERVER
 $ strongroom kms rotate $ADMINS
 2> $SERVER is not enrolled
 [exit 1]
-$ strongroom kms create $ADMINS
+$ strongroom kms enable $ADMINS
 $ until kms Decrypt '{"CiphertextBlob": "$BLOB"}'
 "Plaintext": "c2VjcmV0"
 

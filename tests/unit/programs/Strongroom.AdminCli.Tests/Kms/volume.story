@@ -27,7 +27,7 @@ $VOLUME ext4 arn:…$KEY -
 # A copy has its own id, and may have another KMS key.
 $ kms CreateKey
 "KeyId": "{OTHER}"
-$ strongroom volume copy first.volume --out copy.volume --kms-key $OTHER
+$ strongroom volume copy first.volume copy.volume --kms-key $OTHER
 ok {COPY} in copy.volume
 ! $VOLUME
 $ strongroom volume show copy.volume --json

@@ -50,7 +50,7 @@ public sealed class JobProceduresTests
         });
 
     [Fact]
-    [Trait(TestSite.Procedure, "backup move")]
+    [Trait(TestSite.Procedure, "backup repository move")]
     public Task Moved_repository_has_the_earlier_backups_and_a_new_one() =>
         TestSite.CompareAsync(async site =>
         {
@@ -83,7 +83,7 @@ public sealed class JobProceduresTests
 
     // The first HSM's trial sees an empty mount point. The mount comes before the second HSM's trial.
     [Fact]
-    [Trait(TestSite.Procedure, "backup move")]
+    [Trait(TestSite.Procedure, "backup repository move")]
     public Task Move_continues_after_a_late_mount_and_leaves_the_mount_point_unmarked() => TestSite.RunAloneAsync(isInterrupted: false, async site =>
         {
             var next = new RegionRecord(RegionRecord.CurrentFormat, Directory.CreateDirectory(site["next"]).FullName) { IsMarked = true };
@@ -114,7 +114,7 @@ public sealed class JobProceduresTests
         });
 
     [Fact]
-    [Trait(TestSite.Procedure, "backup move")]
+    [Trait(TestSite.Procedure, "backup repository move")]
     public Task Move_names_all_that_must_be_deleted_when_the_former_repository_is_lost() => TestSite.RunAloneAsync(isInterrupted: false, async site =>
         {
             var next = new RegionRecord(RegionRecord.CurrentFormat, Directory.CreateDirectory(site["next"]).FullName);
@@ -155,7 +155,7 @@ public sealed class JobProceduresTests
         });
 
     [Fact]
-    [Trait(TestSite.Procedure, "shares replace")]
+    [Trait(TestSite.Procedure, "shares rotate")]
     public Task New_shares_unseal_every_hsm() =>
         TestSite.CompareAsync(async site =>
         {

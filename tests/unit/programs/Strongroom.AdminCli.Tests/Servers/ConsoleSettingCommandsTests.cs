@@ -43,7 +43,13 @@ public sealed class ConsoleSettingCommandsTests
         );
         Assert.Equal(
             $"{Serves}\nRegister this redirect URI at the provider: https://tools.test/hsm/login/callback",
-            await ChangeAsync($"oidc enable --issuer {provider.Issuer} --client-id id --group-role b=second --group-role a=first", enabled with { Provider = provider })
+            await ChangeAsync(
+                $"oidc enable --issuer {provider.Issuer} --client-id id --group-role b=second --group-role a=first",
+                enabled with
+                {
+                    Provider = provider,
+                }
+            )
         );
         Assert.Equal(Serves, await ChangeAsync("oidc disable", enabled));
 
@@ -73,7 +79,7 @@ public sealed class ConsoleSettingCommandsTests
                 {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"sts:AssumeRole","Principal":{"AWS":"arn:aws:iam::{{{account}}}:root"}}]}
                 """;
             await File.WriteAllTextAsync(machine.PathOf("trust"), trust, Cancel);
-            await RunAsync($"iam role create {name} --trust-policy {machine.PathOf("trust")}");
+            await RunAsync($"iam role create {name} --trust-policy-file {machine.PathOf("trust")}");
             return new EndpointFiles(layout).Identities.Read().Record.FindRole(account, name).Id;
         }
     }

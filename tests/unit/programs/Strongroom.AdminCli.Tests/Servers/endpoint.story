@@ -2,31 +2,31 @@ $ machine alone
 $ strongroom iam user list
 2> endpoint
 [exit 1]
-$ strongroom endpoint origins show
+$ strongroom endpoint cors list
 2> endpoint
 [exit 1]
-$ strongroom endpoint origins set --none
+$ strongroom endpoint cors set --none
 2> endpoint
 [exit 1]
-$ strongroom endpoint create --address nonsense
+$ strongroom endpoint enable --address nonsense
 2> 'nonsense' is not an IP address.
 [exit 1]
-$ strongroom endpoint create --region Mars
+$ strongroom endpoint enable --region Mars
 2> 'Mars' is not a valid region.
 [exit 1]
-$ strongroom endpoint create --port 65536
+$ strongroom endpoint enable --port 65536
 2> A port is a number from 1 to 65535.
 [exit 1]
-$ strongroom endpoint create --host-name 'a b'
+$ strongroom endpoint enable --host-name 'a b'
 2> is neither a DNS name nor an IP address.
 [exit 1]
-$ strongroom endpoint create --port 12226 --region xx-west-2 --host-name kms.test
+$ strongroom endpoint enable --port 12226 --region xx-west-2 --host-name kms.test
 https://{OWN}:12226
 . $PWD/alone/env
 aws sts get-caller-identity
 $ grep AWS_REGION= alone/endpoint/env
 xx-west-2
-$ strongroom endpoint create
+$ strongroom endpoint enable
 2> already has an endpoint: https://$OWN:12226, region xx-west-2.
 [exit 1]
 $ export CONNECT="openssl s_client -connect $OWN:12226 -verify_return_error -brief"
@@ -54,34 +54,34 @@ $ strongroom endpoint certificate renew
 $ strongroom endpoint certificate renew --built-in
 $ until ! $CONNECT -CAfile $SAFE/customerCA.crt
 
-$ strongroom endpoint proxies set 192.0.2.1 198.51.100.0/24
+$ strongroom endpoint proxy-protocol set 192.0.2.1 198.51.100.0/24
 must use the PROXY protocol: 192.0.2.1/32, 198.51.100.0/24
-$ strongroom endpoint proxies show --json
+$ strongroom endpoint proxy-protocol list --json
 [ "192.0.2.1/32", "198.51.100.0/24" ]
-$ strongroom endpoint proxies set balancer
+$ strongroom endpoint proxy-protocol set balancer
 2> is neither an IP address nor a network.
 [exit 1]
-$ strongroom endpoint proxies set --none
+$ strongroom endpoint proxy-protocol set --none
 No load balancer uses the PROXY protocol.
-$ strongroom endpoint proxies set 192.0.2.1 --none
+$ strongroom endpoint proxy-protocol set 192.0.2.1 --none
 2> Give either addresses or --none.
 [exit 1]
-$ strongroom endpoint proxies show
+$ strongroom endpoint proxy-protocol list
 No load balancer uses the PROXY protocol.
 
-$ strongroom endpoint origins set https://a.test https://b.test:8443
+$ strongroom endpoint cors set https://a.test https://b.test:8443
 Web pages that may call the endpoint: https://a.test, https://b.test:8443
-$ strongroom endpoint origins set https://a.test --none
+$ strongroom endpoint cors set https://a.test --none
 2> Give either origins or --none.
 [exit 1]
-$ strongroom endpoint origins set a.test
+$ strongroom endpoint cors set a.test
 2> 'a.test' is not an origin.
 [exit 1]
-$ strongroom endpoint origins show --json
+$ strongroom endpoint cors list --json
 [ "https://a.test", "https://b.test:8443" ]
-$ strongroom endpoint origins set --none
+$ strongroom endpoint cors set --none
 No web page may call the endpoint.
 
 $ machine plain
-$ strongroom endpoint create --address $MACHINE_ADDRESS --port 12227 --plain-http
+$ strongroom endpoint enable --address $MACHINE_ADDRESS --port 12227 --plain-http
 reach it at http://$MACHINE_ADDRESS:12227, region xx-central-1

@@ -1,4 +1,4 @@
-$ strongroom xks store list
+$ strongroom xks key-store list
 2> serves no external key stores yet.
 [exit 1]
 $ strongroom user create xks --password-file $PASSWORD $ADMINS
@@ -19,7 +19,7 @@ $ strongroom xks enable $PROXY --listen $ADDRESS:18443
 [exit 1]
 $ until strongroom xks enable $PROXY --listen $ADDRESS:18443 --password-file $PASSWORD --client-authority $SITE/xks.crt
 ok keys of xks in $CLUSTER are served at https://$ADDRESS:18443
-strongroom xks store create --hsm-key LABEL --dir $STRONGROOM_DIR
+strongroom xks key-store create --hsm-key LABEL --dir $STRONGROOM_DIR
 ! nothing listens
 
 # The proxy asks for a certificate of that CA.
@@ -31,28 +31,28 @@ $ openssl s_client -connect $ADDRESS:18443 -tls1_2 -brief
 $ strongroom xks enable $PROXY --listen $ADDRESS:18443 --password-file $PASSWORD --client-authority ''
 $ until openssl s_client -connect $ADDRESS:18443 -tls1_2 -brief
 
-$ strongroom xks store create team
+$ strongroom xks key-store create team
 2> A key store needs a key
 [exit 1]
-$ strongroom xks store create team --hsm-key 'a b'
+$ strongroom xks key-store create team --hsm-key 'a b'
 2> AWS can't ask for a key with the label 'a b'
 [exit 1]
-$ strongroom xks store create team --hsm-key one two
+$ strongroom xks key-store create team --hsm-key one two
 "XksProxyUriPath": "/team/kms/xks/v1"
 "AccessKeyId": "{FIRST}"
 "RawSecretAccessKey": "{FIRST_SECRET}"
-$ strongroom xks store create --hsm-key three
+$ strongroom xks key-store create --hsm-key three
 "XksProxyUriPath": "/kms/xks/v1", "XksProxyAuthenticationCredential": { "AccessKeyId": "{OTHER}"
-$ strongroom xks store create team --principal arn:aws:iam::111122223333:root
+$ strongroom xks key-store create team --principal arn:aws:iam::111122223333:root
 "AccessKeyId": "$FIRST"
 $ strongroom xks credential create --prefix team
 "XksProxyUriPath": "/team/kms/xks/v1"
 "AccessKeyId": "{SECOND}"
 ! $FIRST_SECRET
 ! "RawSecretAccessKey": "$SECOND"
-$ strongroom xks store create team
+$ strongroom xks key-store create team
 "AccessKeyId": "$SECOND"
-$ strongroom xks store list
+$ strongroom xks key-store list
 https://$ADDRESS:18443, keys of xks in $CLUSTER
 path credentials keys callers
 /kms/xks/v1 $OTHER three all
@@ -71,9 +71,9 @@ ok /team/kms/xks/v1 no longer accepts $FIRST
 ! It was the last one
 $ strongroom xks credential delete $SECOND --prefix team
 2> It was the last one
-$ strongroom xks store delete team
+$ strongroom xks key-store delete team
 ok /team/kms/xks/v1 is not served any more
-$ strongroom xks store list --json
+$ strongroom xks key-store list --json
 "url": "https://$ADDRESS:18443", "cluster": "$CLUSTER", "user": "xks"
 "stores": [ { "path": "/kms/xks/v1", "credentials": [ "$OTHER" ]
 "keys": [ "three" ], "callers": "all"

@@ -32,8 +32,7 @@ public sealed class ResultsTests
     public async Task List_is_one_line_for_people_and_an_array_for_programs(string items, string text, string json)
     {
         var texts = items.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        Task<Printed> PrintAsync(string line) =>
-            Printed.OfAsync(() => Results.PrintList(RealCommands.Root.Parse(line), texts, "Origins", "None."));
+        Task<Printed> PrintAsync(string line) => Printed.OfAsync(() => Results.PrintList(RealCommands.Root.Parse(line), texts, "Origins", "None."));
 
         Assert.Equal(text, (await PrintAsync("status")).Text);
         (await PrintAsync("status --json")).AssertJson(json);

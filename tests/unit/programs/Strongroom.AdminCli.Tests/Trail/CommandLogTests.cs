@@ -12,9 +12,9 @@ public sealed class CommandLogTests
             trail, trail list, trail follow, trail verify, cluster csr show, cluster certificate export, cluster list, quorum show,
             setting list, user list, hsm list, certificate list, backup list, backup repository list, iam account list, iam user list,
             iam access-key list, iam role list, iam group list, iam policy list, kms access show, kms server list, kms domain-key list,
-            kms partner list, xks store list, kmip client list, kmip object list, kmip scope list, volume show,
-            iam provider list, iam api show, audit list, app list, app show, endpoint origins show, endpoint proxies show,
-            admin list, vault token list, vault secret list, xks credential list, hsm host list, audit receiver list
+            kms partner list, xks key-store list, kmip client list, kmip object list, kmip scope list, volume show,
+            iam oidc-provider list, iam show, audit list, app list, app show, endpoint cors list, endpoint proxy-protocol list,
+            admin list, vault token list, vault secret list, xks credential list, host list, audit receiver list
             """;
         var commands = File.ReadLines(Path.Combine(Repository.Folder, "docs", "reference", "commands-strongroom.md"))
             .Where(line => line.StartsWith("##", StringComparison.Ordinal))

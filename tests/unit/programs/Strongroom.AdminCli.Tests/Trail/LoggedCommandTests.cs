@@ -96,7 +96,7 @@ public sealed class LoggedCommandTests : IDisposable
     [InlineData("iam user list")]
     [InlineData("iam user create --help")]
     [InlineData("upgrade --check")]
-    [InlineData("volume detach file")]
+    [InlineData("volume unmount file")]
     public void Command_that_changes_no_deployment_is_not_logged(string line) => Assert.Null(CommandLog.Begin(RealCommands.Root.Parse(line)));
 
     [Fact]

@@ -13,7 +13,7 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
 {
     private const string Allow = "PolicyDocument=" + IamWorld.All,
         Deny = "PolicyDocument={'Statement':{'Effect':'Deny','Action':'*','Resource':'*'}}",
-        Trust = "PolicyDocument={'Statement':{'Effect':'Allow','Principal':'*','Action':'<--trust-policy|sts:AssumeRole|sts:Assume*>'}}",
+        Trust = "PolicyDocument={'Statement':{'Effect':'Allow','Principal':'*','Action':'<--trust-policy-file|sts:AssumeRole|sts:Assume*>'}}",
         Session = "MaxSessionDuration=<--longest-session|7200|7300>",
         Provider = "PutOpenIDConnectProvider&Url=https://<ISSUER|a|b>.example&ClientIDList=['<--audience|a|b>']";
 
@@ -23,13 +23,13 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
         ("console login", "console-addresses/x {'user_id':'<--user|a|b>'}"),
         ("console enable", "settings/new-console-proxies {'name':'new-console-proxies','value':'<--proxy|a|b>'}"),
         (
-            "console oidc set",
+            "console oidc enable",
             "shared-settings/console {'provider':{'issuer':'<--issuer|a|b>','client_id':'<--client-id|a|b>','scopes':'<--scopes|a|b>',"
                 + "'client_secret':<--client-secret-file|'hidden1'|'hidden2'>,'groups_claim':'<--groups-claim|a|b>','name_claim':'<--name-claim|a|b>',"
                 + $"'authorities':'<--ca|{Ca()}|{Ca()}>',"
                 + "'roles':[{'group':'<--group-role|a|b>','role_id':'<--group-role|a|b>'}]}}"
         ),
-        ("endpoint proxies set", "settings/proxies {'name':'proxies','value':'<IP|a|b>'}"),
+        ("endpoint proxy-protocol set", "settings/proxies {'name':'proxies','value':'<IP|a|b>'}"),
         ("iam group add", "AddUserToGroup&GroupName=<GROUP|a|b>&UserName=<--user|c|d>"),
         ("iam group remove", "RemoveUserFromGroup&GroupName=<GROUP|c|d>&UserName=<--user|a|b>"),
         ("iam access-key create", "CreateAccessKey&UserName=<--user|a|b>"),
@@ -39,15 +39,15 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
         ("iam policy create", "PutUserPolicy&UserName=<--user|a|b>&PolicyName=<NAME|a|b>&" + Allow),
         ("iam policy create", "PutGroupPolicy&GroupName=<--group|c|d>&PolicyName=<NAME|a|b>&" + Allow),
         ("iam policy create", "PutRolePolicy&RoleName=<--role|a|b>&PolicyName=a&" + WithSid(Allow, "<--policy-file|a|b>")),
-        ("iam provider create", $"{Provider}&Authorities=<--ca|{Ca()}|{Ca()}>"),
-        ("iam provider create", $"{Provider}&<--system-cas|TrustsSystem=true|Authorities={Ca()}>"),
-        ("iam provider create", $"{Provider}&Keys=<--keys|{KeySet()}|{KeySet()}>"),
+        ("iam oidc-provider create", $"{Provider}&Authorities=<--ca|{Ca()}|{Ca()}>"),
+        ("iam oidc-provider create", $"{Provider}&<--system-cas|TrustsSystem=true|Authorities={Ca()}>"),
+        ("iam oidc-provider create", $"{Provider}&Keys=<--keys|{KeySet()}|{KeySet()}>"),
         ("iam role create", $"CreateRole&RoleName=<NAME|x|y>&Path=<--path|/a/|/b/>&{Trust}&{Session}"),
-        ("iam role update", $"UpdateAssumeRolePolicy&RoleName=<NAME|a|b>&{Trust}"),
-        ("iam role update", $"UpdateRole&RoleName=a&{Session}"),
+        ("iam role set", $"UpdateAssumeRolePolicy&RoleName=<NAME|a|b>&{Trust}"),
+        ("iam role set", $"UpdateRole&RoleName=a&{Session}"),
         ("vault token create", "vault-tokens/x {'Name':'<NAME|a|b>','UserId':'<--user|a|b>'}"),
         ("xks credential create", "xks-stores/x {'Path':'<--prefix|a|b>','Credentials':[1],'Keys':[],'Principals':[]}"),
-        ("xks store create", "xks-stores/x {'Path':'<PREFIX|a|b>','Credentials':[],'Keys':['<--hsm-key|a|b>'],'Principals':['<--principal|a|b>']}"),
+        ("xks key-store create", "xks-stores/x {'Path':'<PREFIX|a|b>','Credentials':[],'Keys':['<--hsm-key|a|b>'],'Principals':['<--principal|a|b>']}"),
     ];
 
     private static readonly (string Command, string Options, string Reason)[] Others =
@@ -56,12 +56,12 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
         ("*", "--dir --json --out --for", "concerns only local files and output"),
         ("*", "--account", "is part of each ARN"),
         ("console enable", "--listen --public-url --certificate --certificate-key --idle-minutes", "needs no approval"),
-        ("endpoint proxies set", "--none", "needs no approval"),
+        ("endpoint proxy-protocol set", "--none", "needs no approval"),
         ("iam group delete", "GROUP", "RightsPairTests"),
         ("iam access-key enable", "ID", "is in the text, but is random"),
         ("kmip client create", "--user NAME --scope --kms-key --days --client-cert", "KmipOperationTextsTests"),
         ("kmip client renew", "NAME --days --client-cert", "KmipOperationTextsTests"),
-        ("kmip scope move", "SCOPE --kms-key", "KmipOperationTextsTests"),
+        ("kmip scope set", "SCOPE --kms-key", "KmipOperationTextsTests"),
         ("kmip object restore", "ID --scope --activate --allow-get --without-taken-names", "KmipOperationTextsTests"),
     ];
 

@@ -6,7 +6,7 @@ using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 
-/// <summary>The parts of <c>strongroom backup test</c> that need no HSM.</summary>
+/// <summary>The parts of <c>strongroom backup verify</c> that need no HSM.</summary>
 public sealed class BackupTestTests : IDisposable
 {
     private readonly BackupWorld _world = new();

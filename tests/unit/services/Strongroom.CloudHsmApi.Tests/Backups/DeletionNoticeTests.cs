@@ -83,7 +83,7 @@ public sealed class DeletionNoticeTests : IAsyncLifetime
         _bucket.Fault = "can't delete";
         await SettleAsync(91 * Day);
         await SettleAsync(8 * Day);
-        Assert.Contains("backup expire", Assert.Single(Overdue()).Remedy, StringComparison.Ordinal);
+        Assert.Contains("backup prune", Assert.Single(Overdue()).Remedy, StringComparison.Ordinal);
         Assert.Null(_owner.Records.Current.StoreFaults);
 
         Assert.Equal(3, _bucket.Objects.Keys.Where(key => key.Contains(_old, StringComparison.Ordinal)).Count(key => _bucket.Objects.TryRemove(key, out _)));

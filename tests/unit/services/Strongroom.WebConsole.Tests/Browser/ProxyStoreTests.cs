@@ -66,7 +66,7 @@ public sealed class ProxyStoreTests(ServedConsole console) : IDisposable
             cp tls.crt {dir}/xks.crt && cp tls.key {dir}/xks.key
             strongroom xks enable --listen {address} --certificate {dir}/xks.crt --certificate-key {dir}/xks.key --cluster {console.Cluster} --user crypto_user --password-file {dir}/customer/crypto_user.password
             cloudhsm-cli key generate-symmetric aes --label outside --key-length-bytes 32 --attributes encrypt=true decrypt=true
-            strongroom xks store create --hsm-key outside >store.json
+            strongroom xks key-store create --hsm-key outside >store.json
             """;
         Programs.Run("sh", ["-ec", commands], folder: _files.Folder).MustSucceed();
         var path = Path.Combine(dir, "kms", "kms.json");

@@ -3,7 +3,7 @@ using Strongroom.Deployment.Backups.Uploads;
 
 namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
-/// <summary>The empty file logs/CLUSTER~SOURCE~PART~expired. It tells <c>backup expire</c> that a log has expired, up to and including this part.</summary>
+/// <summary>The empty file logs/CLUSTER~SOURCE~PART~expired. It tells <c>backup prune</c> that a log has expired, up to and including this part.</summary>
 internal sealed record LogNotice(string Cluster, string Source, string Part)
 {
     private string Name => $"{Cluster}~{Source}~{Part}~expired";

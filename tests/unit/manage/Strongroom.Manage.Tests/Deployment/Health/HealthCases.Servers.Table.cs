@@ -21,7 +21,7 @@ internal static partial class HealthCases
             },
             Row(FindingKind.ServersSilent, WithSilentServers(ChildState.Running)),
             Row(FindingKind.EndpointFailing, false, true, serves => Of(Healthy.Status with { Endpoint = new("", "", serves, "") })),
-            Row(FindingKind.EndpointOnLoopback, WithHost(new() { ToMoveEndpoint = "strongroom endpoint create" })),
+            Row(FindingKind.EndpointOnLoopback, WithHost(new() { ToMoveEndpoint = "strongroom endpoint enable" })),
             Row(FindingKind.KmsFailing, false, true, serves => Of(Healthy.Status with { Kms = new(Healthy.Hsm.Cluster, serves, "") })),
             Row(FindingKind.ServerFailing, false, true, serves => Of(Healthy.Status with { Servers = [new("KMIP clients", serves, "")] })),
             Row(FindingKind.TrailJobFailing, true, false, AfterFailedTrailJob),

@@ -26,11 +26,7 @@ public sealed class KeptOptionsTests
     [Fact]
     public void Run_after_a_failure_can_leave_out_only_details_and_warns_of_them()
     {
-        var procedure = new Procedure("restore", [])
-        {
-            OptionsToContinue = ["--zone", "b"],
-            KeptOptions = KeptOption.OfNewHsm(() => false),
-        };
+        var procedure = new Procedure("restore", []) { OptionsToContinue = ["--zone", "b"], KeptOptions = KeptOption.OfNewHsm(() => false) };
         var earlier = new JournalEntry("restore", "", ["--zone", "a", "--tpm", "device"], "");
         var progress = new ChosenSteps();
 

@@ -209,7 +209,7 @@ public sealed class HsmAdditionTests : IAsyncDisposable
 
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => EnrollAsync("shares", withServers: withServers));
 
-        var again = Command("hsm host enroll", "--cluster", ClusterName, "--root-of-trust", "shares", "--out", Sent);
+        var again = Command("hsm enroll", "--cluster", ClusterName, "--root-of-trust", "shares", "--out", Sent);
         Assert.EndsWith($"\n{again}{(withServers ? " --with-servers" : "")}", refusal.Remedy);
         Assert.Equal(withServers, _machine.Commands.StartsWith("unseal", StringComparison.Ordinal));
     }

@@ -151,8 +151,7 @@ public sealed class BackupAgeTests : CheckedSite
         Assert.Equal(Now.AddDays(-0.25), Check().Last);
         Assert.Empty(Check().Problems);
 
-        void Save(BackupEntry backup) =>
-            File.WriteAllBytes(Path.Combine(Site.Layout.Backups, backup.Backup + ".backup"), ContentOf(backup));
+        void Save(BackupEntry backup) => File.WriteAllBytes(Path.Combine(Site.Layout.Backups, backup.Backup + ".backup"), ContentOf(backup));
     }
 
     [Fact]

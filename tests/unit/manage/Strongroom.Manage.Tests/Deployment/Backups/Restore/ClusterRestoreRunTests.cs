@@ -68,7 +68,7 @@ public sealed class ClusterRestoreRunTests : IAsyncDisposable
         );
         Assert.Equal("anchor", new ClusterFolder(_site.Layout, _site.Cluster.Id).ReadTrustAnchor());
         Assert.StartsWith($"{ClusterName} is restored into {hsm.Name}, which will serve on 127.0.0.1\n", _site.Printed, StringComparison.Ordinal);
-        Assert.Equal((hasOwnKms, true, false), (_site.Says("No KMS was restored"), _site.Says(AcceptCommand), _site.Says("kms create")));
+        Assert.Equal((hasOwnKms, true, false), (_site.Says("No KMS was restored"), _site.Says(AcceptCommand), _site.Says("kms enable")));
     }
 
     [Theory]
@@ -226,7 +226,7 @@ public sealed class ClusterRestoreRunTests : IAsyncDisposable
 
         var endpoint = new EndpointFiles(_site.Layout).Read()!;
         Assert.Equal((address, isDrill), (endpoint.Listens.Address, endpoint.IsOfDrill));
-        Assert.True(_site.Says(OwnCommand.In(_site.Layout, "kms create")));
+        Assert.True(_site.Says(OwnCommand.In(_site.Layout, "kms enable")));
         Assert.True(File.Exists(Path.Combine(_site.Layout.Root, "restored-settings")));
     }
 

@@ -113,7 +113,7 @@ public sealed class UnexpiringBackupsTests : IDisposable
 
         new ExpiryRequest(IdOf('a'), Now, Now.AddDays(-2), IncludesLast: true).Write(_site.Layout, Region);
         Assert.EndsWith(
-            OwnCommand.Of("backup expire", "--repository", _site.Settings.Store, "--s3-credentials", "FILE"),
+            OwnCommand.Of("backup prune", "--repository", _site.Settings.Store, "--s3-credentials", "FILE"),
             Find().Remedy,
             StringComparison.Ordinal
         );

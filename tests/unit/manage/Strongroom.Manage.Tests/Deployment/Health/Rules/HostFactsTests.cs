@@ -56,7 +56,7 @@ public sealed class HostFactsTests : IDisposable
         Assert.True(facts.IsMember);
         Assert.Equal(address == Foreign ? Lost : null, facts.LostAddress);
         Assert.Equal(mustMove, facts.ToMoveEndpoint is not null);
-        Assert.Contains(mustMove ? $"\nstrongroom endpoint create --dir {Layout.Root} --address {Foreign}" : "", facts.ToMoveEndpoint ?? "");
+        Assert.Contains(mustMove ? $"\nstrongroom endpoint enable --dir {Layout.Root} --address {Foreign}" : "", facts.ToMoveEndpoint ?? "");
     }
 
     [Fact]

@@ -120,7 +120,7 @@ public sealed class ServerRulesTests
         Assert.Equal("As root, run:\nsystemctl start strongroom-servers", findings[0].Remedy);
         Assert.Equal("a load balancer can't reach url", findings[2].Text);
         Assert.EndsWith(":\nmove it", findings[2].Remedy, StringComparison.Ordinal);
-        Assert.EndsWith(":\nstrongroom kms create --dir /d", findings[3].Remedy, StringComparison.Ordinal);
+        Assert.EndsWith(":\nstrongroom kms enable --dir /d", findings[3].Remedy, StringComparison.Ordinal);
         Assert.StartsWith("the KMS server x has not confirmed a new domain key for 2 h,", findings[4].Text, StringComparison.Ordinal);
     }
 

@@ -80,9 +80,7 @@ public sealed class ReadinessTests
         site.Add();
         var (slow, questions) = (site.Add(), 0);
         var starting = slow.Report with { State = (ulong)HsmState.Sealed };
-        slow.On<GetHsmReportRequest, GetHsmReportReply>(_ =>
-            new(HsmReport.Format, (++questions < 3 ? starting : slow.Report).Encode())
-        );
+        slow.On<GetHsmReportRequest, GetHsmReportReply>(_ => new(HsmReport.Format, (++questions < 3 ? starting : slow.Report).Encode()));
         using var pidFile = PidFile.TryTake(site.Layout, TimeProvider.System);
         await using var supervisor = new ScriptedSupervisor(site.Layout.SupervisorSocket);
 

@@ -56,7 +56,7 @@ public sealed class StatusReaderTests : IDisposable
     [InlineData(HsmRunState.Uninitialized, "cluster csr show --dir DIR --cluster cluster-aaaaaaaaaaa --out cluster.csr")]
     [InlineData(HsmRunState.Initialized, "cluster activate --dir DIR --cluster cluster-aaaaaaaaaaa")]
     [InlineData(HsmRunState.Unaccepted, "store accept --dir DIR --cluster cluster-aaaaaaaaaaa")]
-    [InlineData(HsmRunState.Blank, "hsm host enroll --dir DIR --cluster cluster-aaaaaaaaaaa")]
+    [InlineData(HsmRunState.Blank, "hsm enroll --dir DIR --cluster cluster-aaaaaaaaaaa")]
     [InlineData(HsmRunState.Down, "hsm restart --dir DIR --cluster cluster-aaaaaaaaaaa hsm-aaaaaaaaaaa")]
     [InlineData(HsmRunState.Failed, "logs --dir DIR --hsm hsm-aaaaaaaaaaa")]
     public void Next_command_follows_the_state_of_the_HSM(HsmRunState state, string command)

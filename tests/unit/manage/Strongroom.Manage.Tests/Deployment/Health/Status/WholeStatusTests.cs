@@ -52,8 +52,7 @@ public sealed class WholeStatusTests : IAsyncDisposable
 
         Assert.Equal((isNamed, isNamed), (NamesEdit(whole), NamesEdit(afterStart)));
 
-        static bool NamesEdit(DeploymentStatus status) =>
-            status.Settings.Any(finding => finding.Subject == "hsm/" + InheritedSettings.Audit);
+        static bool NamesEdit(DeploymentStatus status) => status.Settings.Any(finding => finding.Subject == "hsm/" + InheritedSettings.Audit);
     }
 
     [Fact]

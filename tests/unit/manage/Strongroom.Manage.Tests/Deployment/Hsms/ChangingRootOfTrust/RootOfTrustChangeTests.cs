@@ -181,9 +181,7 @@ public sealed class RootOfTrustChangeTests
         machine.Save(new("cluster-zzzzzzzzzzz", "FIPS", default));
         var change = new RootOfTrustChange(machine.Layout, new RecordedHsmCommands(), machine, TimeProvider.System);
 
-        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
-            change.RunAsync("cluster-zzzzzzzzzzz", null, [], TestContext.Current.CancellationToken)
-        );
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => change.RunAsync("cluster-zzzzzzzzzzz", null, [], TestContext.Current.CancellationToken));
 
         Assert.Contains(cause, refusal.Message);
     }
@@ -199,9 +197,7 @@ public sealed class RootOfTrustChangeTests
         hsm.Enter(state);
         var change = new RootOfTrustChange(hsms.Layout, new RecordedHsmCommands(), hsms.Folder, TimeProvider.System);
 
-        await Assert.ThrowsAsync<RefusalException>(() =>
-            change.AwaitFinishedAsync(hsm.Deployed, TestContext.Current.CancellationToken)
-        );
+        await Assert.ThrowsAsync<RefusalException>(() => change.AwaitFinishedAsync(hsm.Deployed, TestContext.Current.CancellationToken));
     }
 
     private static ScriptedHsmSocket AddHsm(ScriptedHsms hsms)

@@ -148,11 +148,7 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
     [InlineData("learner leader unlisted", MachineStage.Joining, "b promotes 1")]
     [InlineData("learner leader unlisted", MachineStage.Leaving, "")]
     [InlineData("voter leader voter", MachineStage.Leaving, "")]
-    public async Task Second_machine_votes_from_the_join_of_a_third_until_etcd_has_removed_that(
-        string states,
-        MachineStage third,
-        string changes
-    )
+    public async Task Second_machine_votes_from_the_join_of_a_third_until_etcd_has_removed_that(string states, MachineStage third, string changes)
     {
         await using var cluster = new ScriptedCluster(hsm, states);
         cluster.List.Change(cluster.All[0], machine => machine with { IsSecond = true });

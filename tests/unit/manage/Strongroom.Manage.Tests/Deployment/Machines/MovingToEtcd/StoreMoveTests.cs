@@ -69,7 +69,7 @@ public sealed class StoreMoveTests : IDisposable
 
         files.Write(endpoint with { Address = "127.0.0.100" });
 
-        var create = OwnCommand.In(_machine.Layout, "endpoint create");
+        var create = OwnCommand.In(_machine.Layout, "endpoint enable");
         Assert.Equal(
             $"rm {files.Folder}/endpoint.json\n{create} --address 192.0.2.2 --port 4443 --region xx-west-1 --host-name a.test --host-name b.test",
             string.Join('\n', StoreMove.ToMoveEndpoint(_machine.Layout, "192.0.2.2"))

@@ -119,7 +119,7 @@ public sealed class JobRunTests : IAsyncDisposable
 
     [Theory]
     [InlineData(JobNames.Receiver, Receiver, "audit receiver delete .* siem")]
-    [InlineData(JobNames.Repository, """{"region":"eu-west-3"}""", "backup move .* --region eu-west-3")]
+    [InlineData(JobNames.Repository, """{"region":"eu-west-3"}""", "backup repository move .* --region eu-west-3")]
     public void Cancel_prints_the_command_that_undoes_a_shared_setting(string name, string arguments, string command)
     {
         Put(new Job(name, "id", AddHsm().Name, arguments));

@@ -64,8 +64,8 @@ public sealed class JobStepsTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("siem", "--to: siem is not HOST:PORT.")]
-    [InlineData("http://siem.test", "--to: http://siem.test is not an https URL.")]
+    [InlineData("siem", "--address: siem is not HOST:PORT.")]
+    [InlineData("http://siem.test", "--address: http://siem.test is not an https URL.")]
     public async Task Invalid_receiver_is_refused_with_the_name_of_its_option(string to, string cause)
     {
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => ReceiverJob.RunAsync(Run, "siem", to, null, withCalls: false, Cancel));
@@ -227,12 +227,7 @@ public sealed class JobStepsTests : IAsyncDisposable
     [InlineData(true, false, "0.11.0", false)]
     [InlineData(true, false, "0.10.0", true)]
     [InlineData(false, false, "0.10.0", false)]
-    public async Task Upgrade_seals_an_hsm_only_when_a_person_was_warned(
-        bool hasPerson,
-        bool hasStopped,
-        string version,
-        bool maySeal
-    )
+    public async Task Upgrade_seals_an_hsm_only_when_a_person_was_warned(bool hasPerson, bool hasStopped, string version, bool maySeal)
     {
         _hsm.Report = _hsm.Report with { Version = "0.9.0", RootOfTrust = "passphrase" };
         _hsm.On<RestartRequest, RestartReply>(_ => new("no memory"));

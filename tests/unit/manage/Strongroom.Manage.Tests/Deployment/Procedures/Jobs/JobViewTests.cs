@@ -46,7 +46,7 @@ public sealed class JobViewTests
     public void Finding_says_where_a_job_stands_and_what_to_run()
     {
         const string Until = "Keep the old shares until every HSM has changed. ";
-        var (resume, cancel) = (OwnCommand.In(Folder, "job continue", "shares"), OwnCommand.In(Folder, "job cancel", "shares"));
+        var (resume, cancel) = (OwnCommand.In(Folder, "job resume", "shares"), OwnCommand.In(Folder, "job cancel", "shares"));
         var (done, asking) = (MemberOf("a", PartState.Finished), MemberOf("b", PartState.NeedsPerson));
 
         Assert.Empty(JobView.FindingsOf(Folder, [JobOf(JobNames.Shares, done)]));
@@ -62,7 +62,7 @@ public sealed class JobViewTests
             asking,
             FindingKind.JobOpen,
             "needs a person on b: two ?lines",
-            $"Run this in a terminal there:\n{OwnCommand.Elsewhere("/d", "job continue", "shares")}"
+            $"Run this in a terminal there:\n{OwnCommand.Elsewhere("/d", "job resume", "shares")}"
         );
 
         void Expect(JobMember member, FindingKind kind, string text, string remedy) =>

@@ -124,9 +124,7 @@ public sealed class RepositoryJobTests : IAsyncDisposable
     {
         new RegionFiles(_hsms.Layout).Replace("xx-west-1", _next, new string('a', 64), hasLogs: true);
         var run = new JobRun(_hsms.Layout, _hsms.Cluster, new RecordedHsmCommands(), _hsms.Folder);
-        return await Assert.ThrowsAsync<RefusalException>(() =>
-            RepositoryJob.RunAsync(run, "xx-west-1", repository, TestContext.Current.CancellationToken)
-        );
+        return await Assert.ThrowsAsync<RefusalException>(() => RepositoryJob.RunAsync(run, "xx-west-1", repository, TestContext.Current.CancellationToken));
     }
 
     private JobTurn TurnOf(RegionRecord repository, string first)

@@ -53,9 +53,7 @@ public sealed class RestartJobTests
         var run = new JobRun(site.Layout, site.Cluster, new RecordedHsmCommands(), new ChosenSteps());
         run.Records.Open(new(JobNames.Restart, "id", first.Name, "{}"));
 
-        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
-            RestartJob.RunAsync(run, TestContext.Current.CancellationToken)
-        );
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => RestartJob.RunAsync(run, TestContext.Current.CancellationToken));
 
         Assert.StartsWith($"{older.Name} still runs 0.9.0,", refusal.Message);
     }

@@ -75,9 +75,7 @@ public sealed class UpgradeFactsTests(TestHsm hsm)
 
         async Task<string> RefuseAsync()
         {
-            var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
-                UpgradeCheck.RunAsync(own.Layout, own.Folder.Cluster, progress, cancel)
-            );
+            var refusal = await Assert.ThrowsAsync<RefusalException>(() => UpgradeCheck.RunAsync(own.Layout, own.Folder.Cluster, progress, cancel));
             return refusal.Message;
         }
     }

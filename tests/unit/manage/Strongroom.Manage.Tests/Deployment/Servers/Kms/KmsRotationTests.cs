@@ -76,7 +76,7 @@ public sealed class KmsRotationTests
         var unscheduled = await Assert.ThrowsAsync<RefusalException>(() => kms.Rotation.ScheduleAsync(30, Cancel));
 
         Assert.StartsWith($"kms-a is not enrolled in {TestHsm.Cluster}.", withdrawn.Message, StringComparison.Ordinal);
-        Assert.Equal(OwnCommand.In(kms.Machine.Layout, "kms create", "--cluster", TestHsm.Cluster), withdrawn.Remedy);
+        Assert.Equal(OwnCommand.In(kms.Machine.Layout, "kms enable", "--cluster", TestHsm.Cluster), withdrawn.Remedy);
         Assert.Equal("Upgrade every HSM and KMS server first.", earlier.Remedy);
         Assert.Equal(earlier.Message, unscheduled.Message);
         Assert.Empty(kms.Site.Calls);

@@ -12,8 +12,22 @@ public sealed class ReturnedKmsServersTests
     {
         await using var machine = new ScriptedHsms();
         var (first, second) = (machine.Add(), machine.Add());
-        first.Report = first.Report with { Module = new() { Users = 1, KmsLagSeconds = new() { ["kms-a"] = 0 } } };
-        second.Report = second.Report with { Module = new() { Users = 1, KmsLagSeconds = new() { ["kms-b"] = 0 } } };
+        first.Report = first.Report with
+        {
+            Module = new()
+            {
+                Users = 1,
+                KmsLagSeconds = new() { ["kms-a"] = 0 },
+            },
+        };
+        second.Report = second.Report with
+        {
+            Module = new()
+            {
+                Users = 1,
+                KmsLagSeconds = new() { ["kms-b"] = 0 },
+            },
+        };
         var knowing = first.Report;
         Assert.Empty(await FindWithdrawnAsync());
 

@@ -147,10 +147,7 @@ public sealed class TrailArchivingTests : WrittenTrail
             await old.AddFolderAsync(["hsm-a"], isListed: false, CancellationToken.None);
         }
 
-        var present = Array.ConvertAll(
-            clusters,
-            cluster => new LogRepository(next.Record, new byte[32], cluster) { Former = next.Former }
-        );
+        var present = Array.ConvertAll(clusters, cluster => new LogRepository(next.Record, new byte[32], cluster) { Former = next.Former });
         var former = new FormerLogs(new Layout(Folder["a"]), () => present);
 
         foreach (var expected in (string[])["", "hsm-a"])

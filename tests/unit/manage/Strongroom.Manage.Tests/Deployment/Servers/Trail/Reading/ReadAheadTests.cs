@@ -39,8 +39,6 @@ public sealed class ReadAheadTests
         await Assert.ThrowsAsync<IOException>(() => ahead.GetAsync(row[2]));
 
         static Task<byte[]?> Download(LogPiece piece) =>
-            piece.Length == 2
-                ? Task.FromException<byte[]?>(new IOException())
-                : Task.FromResult<byte[]?>(new byte[piece.Length]);
+            piece.Length == 2 ? Task.FromException<byte[]?>(new IOException()) : Task.FromResult<byte[]?>(new byte[piece.Length]);
     }
 }

@@ -73,10 +73,7 @@ public sealed class RemoteControlPlaneTests(TestHsm hsm)
         using var authority = new TestAuthority("endpoint");
         using var certificate = authority.IssueServer(IPAddress.Loopback);
         var context = SslStreamCertificateContext.Create(certificate, null, offline: true);
-        await using var server = await ScriptedServer.StartAsync(
-            http => http.Response.WriteAsync(Listing, http.RequestAborted),
-            new TlsServer(() => context)
-        );
+        await using var server = await ScriptedServer.StartAsync(http => http.Response.WriteAsync(Listing, http.RequestAborted), new TlsServer(() => context));
         var url = new Uri($"https://127.0.0.1:{server.Url.Port}");
         using var trusting = new RemoteControlPlane(url, authority.Pem, reader);
         using var other = new RemoteControlPlane(url, hsm.Customer.Pem, reader);
