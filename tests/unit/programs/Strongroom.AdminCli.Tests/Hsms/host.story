@@ -7,68 +7,68 @@ $ strongroom init --answers answers.json --store etcd --machine a --host-name km
 $ strongroom cluster list
 {OWN} ACTIVE NON_FIPS
 $ export ENROLL="--cluster $OWN --zone d --etcd-endpoints $MACHINE_ADDRESS:2379 --etcd-ca etcd.crt --etcd-cert etcd.crt --etcd-key etcd.key"
-$ strongroom hsm host enroll $ENROLL --with-servers
+$ strongroom hsm enroll $ENROLL --with-servers
 2> already has servers.
 [exit 1]
 
 $ machine b
 $ export NEW=hsm-bbbbbbbbbbb NEW_ADDRESS=$MACHINE_ADDRESS
-$ strongroom hsm host enroll $ENROLL
+$ strongroom hsm enroll $ENROLL
 2> --address is missing
 [exit 1]
-$ strongroom hsm host enroll $ENROLL --address $NEW_ADDRESS --machine-fips-module
+$ strongroom hsm enroll $ENROLL --address $NEW_ADDRESS --machine-fips-module
 2> This machine has no FIPS provider.
 [exit 1]
-$ strongroom hsm host enroll $ENROLL --address $NEW_ADDRESS --machine-fips-module --fips-module fips.so --fips-config fips.cnf
+$ strongroom hsm enroll $ENROLL --address $NEW_ADDRESS --machine-fips-module --fips-module fips.so --fips-config fips.cnf
 2> Give either --machine-fips-module or --fips-module.
 [exit 1]
 
 # The HSM's program gets this option, and refuses it without --fips-module.
-$ strongroom hsm host enroll $ENROLL --address $NEW_ADDRESS --fips-config fips.cnf
+$ strongroom hsm enroll $ENROLL --address $NEW_ADDRESS --fips-config fips.cnf
 2> No HSM was made
 [exit 1]
-$ strongroom hsm host enroll $ENROLL --address $NEW_ADDRESS --hsm $NEW
+$ strongroom hsm enroll $ENROLL --address $NEW_ADDRESS --hsm $NEW
 ok $NEW runs and applies to $OWN: $NEW.application
 $ strongroom cluster list
 CREATE_IN_PROGRESS
 $NEW has not joined its cluster yet.
 
 # A repeated command continues with the same HSM, but only with the same choices.
-$ strongroom hsm host enroll --cluster $OWN --root-of-trust passphrase
+$ strongroom hsm enroll --cluster $OWN --root-of-trust passphrase
 2> $NEW already exists, and its root of trust is file.
 [exit 1]
-$ strongroom hsm host enroll --cluster $OWN --zone c
+$ strongroom hsm enroll --cluster $OWN --zone c
 2> --zone c (earlier: d)
 2> cluster delete
 [exit 1]
-$ strongroom hsm host enroll --cluster $OWN --out request
+$ strongroom hsm enroll --cluster $OWN --out request
 ok $NEW runs and applies to $OWN: request
-hsm host admit … request --sha256 {APPLIED} --as admin
+hsm admit … request --sha256 {APPLIED} --as admin
 
 $ machine a
-$ strongroom hsm host admit request --sha256 00 $ADMINS
+$ strongroom hsm admit request --sha256 00 $ADMINS
 2> it has another SHA-256.
 2> Copy it again
 [exit 1]
-$ strongroom hsm host admit request --sha256 $APPLIED --no-wait $ADMINS
+$ strongroom hsm admit request --sha256 $APPLIED --no-wait $ADMINS
 2> --no-wait is only for a machine that joins with its servers.
 [exit 1]
-$ strongroom hsm host admit request --sha256 $APPLIED
+$ strongroom hsm admit request --sha256 $APPLIED
 2> $NEW is not admitted
 2> Repeat the command with --as admin.
 [exit 1]
 $ echo 'the passphrase of the CAs' > phrase && cp -r safe locked
 $ openssl pkcs8 -topk8 -iter 1000 -in safe/owner-root.key -passout file:phrase -out locked/owner-root.key
 $ export LOCKED="--ceremony locked --ceremony-passphrase-file phrase"
-$ strongroom hsm host admit request --sha256 $APPLIED $LOCKED $ADMINS
+$ strongroom hsm admit request --sha256 $APPLIED $LOCKED $ADMINS
 ok $NEW, which will serve on $NEW_ADDRESS, is admitted to $OWN: $NEW.admission
-hsm host join --dir $PWD/b $NEW.admission --sha256 {ADMITTED}
-$ strongroom hsm host join $NEW.admission --sha256 $ADMITTED
+hsm join --dir $PWD/b $NEW.admission --sha256 {ADMITTED}
+$ strongroom hsm join $NEW.admission --sha256 $ADMITTED
 2> is for $NEW, which is not in $PWD/a.
 [exit 1]
 
 $ machine b
-$ strongroom hsm host join $NEW.admission --sha256 $ADMITTED
+$ strongroom hsm join $NEW.admission --sha256 $ADMITTED
 ok $NEW has joined $OWN; it serves on $NEW_ADDRESS in zone d
 $ test -s b/env
 $ until strongroom cluster list
@@ -104,13 +104,13 @@ $ strongroom hsm delete $NEW
 [exit 1]
 
 $ machine b
-$ strongroom hsm host leave hsm-zzzzzzzzzzz
+$ strongroom hsm leave hsm-zzzzzzzzzzz
 2> has no HSM hsm-zzzzzzzzzzz.
 [exit 1]
-$ strongroom hsm host leave $NEW --out missing/receipt
+$ strongroom hsm leave $NEW --out missing/receipt
 2> so $NEW keeps its keys.
 [exit 1]
-$ strongroom hsm host leave $NEW
+$ strongroom hsm leave $NEW
 ok $NEW has destroyed its keys: $NEW.receipt
 hsm delete … $NEW --receipt $NEW.receipt
 cluster delete --dir $PWD/b $OWN
@@ -128,21 +128,21 @@ $ strongroom hsm list
 
 # A machine that also brings its servers needs a request, and its approval certifies the HSM.
 $ machine c
-$ strongroom hsm host enroll $ENROLL --address $MACHINE_ADDRESS --with-servers --out servers.request
+$ strongroom hsm enroll $ENROLL --address $MACHINE_ADDRESS --with-servers --out servers.request
 ok {THIRD} runs and applies
 servers.request --sha256 {APPLIED}
 ! --as admin
 $ machine a
-$ strongroom hsm host admit servers.request --sha256 $APPLIED --ceremony safe --no-wait
+$ strongroom hsm admit servers.request --sha256 $APPLIED --ceremony safe --no-wait
 2> --ceremony is not for a machine that joins with its servers.
 [exit 1]
-$ strongroom hsm host admit servers.request --sha256 $APPLIED --no-wait
+$ strongroom hsm admit servers.request --sha256 $APPLIED --no-wait
 2> (code {CODE})
 [exit 1]
 $ mkdir sent
-$ strongroom hsm host admit servers.request --sha256 $APPLIED $LOCKED --out sent/answer $ADMINS
+$ strongroom hsm admit servers.request --sha256 $APPLIED $LOCKED --out sent/answer $ADMINS
 is admitted to $OWN: sent/answer
-hsm host join --dir $PWD/c answer --sha256 {ADMITTED}
+hsm join --dir $PWD/c answer --sha256 {ADMITTED}
 $ sha256sum sent/answer
 $ADMITTED
 $ strongroom hsm certificate renew $LOCKED

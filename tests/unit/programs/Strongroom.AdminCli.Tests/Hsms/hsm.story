@@ -80,13 +80,13 @@ $ strongroom certificate renew --keep-cluster-certificate --ceremony safe --appr
 $ strongroom certificate renew --keep-cluster-certificate --ceremony safe $ADMINS
 have new certificates
 ! the cluster and the endpoints
-$ strongroom job continue
+$ strongroom job resume
 2> has no open job.
 [exit 1]
-$ strongroom job continue shares
+$ strongroom job resume shares
 2> has no open job shares.
 [exit 1]
-$ strongroom job continue --cluster cluster-zzzzzzzzzzz
+$ strongroom job resume --cluster cluster-zzzzzzzzzzz
 2> There is no cluster cluster-zzzzzzzzzzz
 [exit 1]
 $ strongroom job cancel --cluster cluster-zzzzzzzzzzz
@@ -104,20 +104,20 @@ $ strongroom hsm create --cluster cluster-zzzzzzzzzzz
 $ strongroom job cancel shares
 2> has no open job shares.
 [exit 1]
-$ strongroom backup move safe $ADMINS
+$ strongroom backup repository move safe $ADMINS
 2> has no backup repository that could be moved.
 [exit 1]
-$ strongroom backup move safe --region eu-west-3 $ADMINS
+$ strongroom backup repository move safe --region eu-west-3 $ADMINS
 2> eu-west-3 has no backup repository that could be moved.
 [exit 1]
-$ strongroom audit receiver create SIEM --to nonsense $ADMINS
+$ strongroom audit receiver create SIEM --address nonsense $ADMINS
 2> The receiver is not valid: --name
 [exit 1]
-$ strongroom audit receiver create siem --to https://$ADDRESS:2226/v1/logs --ca missing.crt $ADMINS
+$ strongroom audit receiver create siem --address https://$ADDRESS:2226/v1/logs --ca missing.crt $ADMINS
 2> The receiver is not valid: --ca: there is no file missing.crt
 [exit 1]
-$ strongroom audit receiver create siem --to nonsense $ADMINS
-2> The receiver is not valid: --to
+$ strongroom audit receiver create siem --address nonsense $ADMINS
+2> The receiver is not valid: --address
 [exit 1]
 
 # `apply` adds the new HSM before it removes the old one.
@@ -219,7 +219,7 @@ $ strongroom shares replace third $ADMINS
 2> has not accepted the shares.
 [exit 1]
 $ awk 1 second/share-*.txt third/share-*.txt > hsm-input
-$ strongroom job continue
+$ strongroom job resume
 ok the job shares is done
 Earlier backups open only with the old shares.
 $ strongroom shares replace third
@@ -230,7 +230,7 @@ ok epoch … has begun
 
 $ receive-logs &
 {RECEIVER} is ready
-$ strongroom audit receiver create siem --to $RECEIVER --ca receiver.crt $ADMINS
+$ strongroom audit receiver create siem --address $RECEIVER --ca receiver.crt $ADMINS
 sends its audit log to siem
 $ strongroom audit receiver list --json
 "receiver": "siem", "kind": "otlp", "server": "https://…", "calls": false
