@@ -39,7 +39,7 @@ public sealed class HsmCommandTests
         var etcd = $"--etcd-endpoints {address}:2379 --etcd-ca {pem} --etcd-cert {pem} --etcd-key {pem}";
         var options = $"--address {address} --root-of-trust passphrase --machine-fips-module";
 
-        await ScriptedHsmProgram.RunAsync(machine, $"hsm host enroll --cluster {Other} {etcd} {options}");
+        await ScriptedHsmProgram.RunAsync(machine, $"hsm enroll --cluster {Other} {etcd} {options}");
 
         Assert.Contains($" --store etcd://{address}:2379/{Other}?ca={pem}&", machine.Commands);
         Assert.Contains(" --root-of-trust passphrase --fips-module /fips.so --fips-config /cnf ", machine.Commands);

@@ -189,7 +189,7 @@ ok $FIRST serves at $NEW_ADDRESS already
 ! Restarting
 
 $ printf 'the passphrase of an HSM\n' > hsm-input
-$ strongroom hsm set-root-of-trust --root-of-trust passphrase
+$ strongroom root-of-trust set passphrase
 If the service's credential contains an earlier passphrase
 ok the root key and the cluster key are replaced.
 ! This run has not changed
@@ -201,28 +201,28 @@ $ strongroom shares create --out first --holders ann,ben --threshold 2
 $ strongroom shares create --out second --holders ann,ben --threshold 2
 $ strongroom shares create --out third --holders ann,ben --threshold 2
 $ awk 1 first/share-*.txt >> hsm-input
-$ strongroom hsm set-root-of-trust --root-of-trust shares --share-set first
+$ strongroom root-of-trust set shares --share-set first
 $ awk 1 first/share-*.txt second/share-*.txt > hsm-input
-$ strongroom shares replace second $ADMINS
+$ strongroom shares rotate second $ADMINS
 ok every HSM of … has set {SET}, and the cluster key is replaced
 Earlier backups open only with the old shares.
 $ grep -F $SET second/share-set.json
 
 # Without the shares, the approved job stays open.
 $ : > hsm-input
-$ strongroom shares replace first $ADMINS
+$ strongroom shares rotate first $ADMINS
 2> has not accepted the shares.
 [exit 1]
 $ strongroom job cancel shares
 ok the job shares is cancelled
-$ strongroom shares replace third $ADMINS
+$ strongroom shares rotate third $ADMINS
 2> has not accepted the shares.
 [exit 1]
 $ awk 1 second/share-*.txt third/share-*.txt > hsm-input
 $ strongroom job resume
 ok the job shares is done
 Earlier backups open only with the old shares.
-$ strongroom shares replace third
+$ strongroom shares rotate third
 2> every HSM already has set
 
 $ strongroom cluster key rotate $ADMINS

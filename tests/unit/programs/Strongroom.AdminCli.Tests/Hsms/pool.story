@@ -32,7 +32,7 @@ $ export REST='"zone": "b", "reach": ["true"], "directory": "/d", "etcd_ca": "",
 $ cat > here/hosts.json
 < {"format": 1, "hosts": [{"address": "127.0.0.7", $REST}, {"address": "127.0.0.8", $REST}],
 <  "hsms": [{"hsm": "hsm-ccccccccccc", "cluster": "cluster-ccccccccccc", "host": "127.0.0.8"}]}
-$ strongroom hsm host list --json
+$ strongroom host list --json
 "address": "127.0.0.7", "zone": "b", "directory": "/d", "hsms": []
 "address": "127.0.0.8"
 "hsm-ccccccccccc"

@@ -50,7 +50,7 @@ public sealed class KmsServerWithdrawalTests
 
         await withdrawal.RunAsync(server, TestContext.Current.CancellationToken);
 
-        var command = OwnCommand.In(site.Layout, "kms create", "--cluster", site.Cluster.Cluster);
+        var command = OwnCommand.In(site.Layout, "kms enable", "--cluster", site.Cluster.Cluster);
         Assert.Equal($"approve WithdrawKmsServer {server}; withdraw {server}", site.Calls);
         Assert.Equal(isOwn, site.Printed.Contains(command, StringComparison.Ordinal));
     }
