@@ -1,4 +1,5 @@
 using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Procedures;

@@ -1,6 +1,6 @@
 using System.Text;
 using Strongroom.Client;
-using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Wire;
 
 namespace Strongroom.Migration.Seeds;

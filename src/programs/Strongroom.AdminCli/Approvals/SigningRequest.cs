@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters.Approvals;
-using Strongroom.Deployment.Clusters.Users;
 
 namespace Strongroom.AdminCli.Approvals;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Files;
 using Strongroom.WebConsole.Logins;
 using Strongroom.Wire;

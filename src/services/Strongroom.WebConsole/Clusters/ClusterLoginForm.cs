@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Strongroom.Client;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Files;
 using Strongroom.Wire;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Clusters;

@@ -1,5 +1,6 @@
 using System.Text;
 using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Wire;
 

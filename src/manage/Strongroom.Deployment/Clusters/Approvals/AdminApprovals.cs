@@ -1,5 +1,4 @@
 using Strongroom.Client;
-using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;

@@ -248,17 +248,16 @@ public sealed class SupervisedProcessTests : IDisposable
     }
 
     [Theory]
-    [InlineData(false, "0")]
+    [InlineData(false, null)]
     [InlineData(true, "500")]
-    public async Task Kernel_ends_replaceable_programs_first_when_memory_runs_out(bool isReplaceable, string score)
+    public async Task Kernel_ends_replaceable_programs_first_when_memory_runs_out(bool isReplaceable, string? score)
     {
         var own = await File.ReadAllTextAsync("/proc/self/oom_score_adj", TestContext.Current.CancellationToken);
-        Assert.SkipUnless(own == "0\n", "the tests run with another oom_score_adj");
         var program = Shell("read -r score </proc/self/oom_score_adj; echo $score");
 
         var cause = await RunOnceAsync(program with { IsReplaceable = isReplaceable });
 
-        Assert.EndsWith($"last line: {score}", cause, StringComparison.Ordinal);
+        Assert.EndsWith($"last line: {score ?? own.Trim()}", cause, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Wire;
 

@@ -69,7 +69,7 @@ public sealed class RootRulesTests
     {
         Found.AssertPassed(Find(null), "the key arn unseals h");
         Assert.Equal("h may need its recovery shares at its next start: disabled", Assert.Single(Find("disabled")).Text);
-        Assert.Contains("--dir /d --cluster c h --shares --external-key", Find("disabled")[0].Remedy, StringComparison.Ordinal);
+        Assert.Contains("--dir /d --cluster c --hsm h --shares --external-key", Find("disabled")[0].Remedy, StringComparison.Ordinal);
 
         static Finding[] Find(string? fault) =>
             [.. RootRules.Find(new(Found.With(Found.Hsm), default) { Trials = new Dictionary<string, StartTrial> { ["h"] = new("arn", fault) } })];

@@ -20,7 +20,7 @@ public sealed class WeakerRootTests
 
         var finding = Assert.Single(new HealthFacts(status, default).Diagnose().AtLeast(Severity.Warning));
         Assert.Equal((FindingKind.WeakRoot, "hsm-bbbbbbbbbbb"), (finding.Kind, finding.Subject));
-        Assert.Contains("--root-of-trust passphrase", finding.Remedy, StringComparison.Ordinal);
+        Assert.Contains("--hsm hsm-bbbbbbbbbbb passphrase", finding.Remedy, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -1,6 +1,6 @@
 using Strongroom.Wire;
 
-namespace Strongroom.Deployment.Clusters.Users;
+namespace Strongroom.Deployment.Clusters;
 
 /// <summary>The names of the roles in cloudhsm-cli.</summary>
 public static class RoleName
