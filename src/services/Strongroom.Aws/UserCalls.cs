@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Requests;
 using Strongroom.Aws.Serving;
 
 namespace Strongroom.Aws;
@@ -14,9 +15,10 @@ public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvide
     {
         var current = identities.Read();
         var user = Find(current, userId);
-        var body = JsonText.Bytes(input);
+        var called = api.Model.Operations[operation];
+        var parsed = JsonInput.Read(JsonText.Bytes(input), called.Input);
         var signer = (new Caller(user.Account, user.Arn, user.Id), current);
-        return CheckedCall.AnswerAsync(api, api.Model.Operations[operation], body, signer, origin, RequestId.Next(), time.GetUtcNow(), cancel);
+        return CheckedCall.AnswerAsync(api, called, parsed, signer, origin, RequestId.Next(), time.GetUtcNow(), cancel);
     }
 
     /// <summary>Call this before a client is authenticated. See <see cref="Records.IRecordKeeper.FollowAsync"/>.</summary>

@@ -1,4 +1,5 @@
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Requests;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.SigV4;
 using Strongroom.Aws.Sts;
@@ -56,7 +57,8 @@ public static class DelegatedCalls
                 throw new AwsException("UnknownOperationException", $"There is no operation {call.Api}:{call.Operation} in the region {call.Region}.");
             }
 
-            var output = await CheckedCall.AnswerAsync(api, operation, JsonText.Bytes(call.Input), who, origin, request, now, cancel);
+            var input = JsonInput.Read(JsonText.Bytes(call.Input), operation.Input);
+            var output = await CheckedCall.AnswerAsync(api, operation, input, who, origin, request, now, cancel);
             return new DelegatedAnswer(output, Request: request);
         }
         catch (AwsException refusal)

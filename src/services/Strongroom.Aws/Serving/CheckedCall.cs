@@ -10,19 +10,6 @@ namespace Strongroom.Aws.Serving;
 /// <summary>Runs a call after its caller is identified. Checks the request against the model, then the caller's rights.</summary>
 internal static class CheckedCall
 {
-    /// <exception cref="AwsException">The request is not valid, or the caller is not authorised.</exception>
-    public static Task<JsonObject> AnswerAsync(
-        IAwsApi api,
-        ServiceOperation operation,
-        ReadOnlySpan<byte> body,
-        (Caller Caller, KnownIdentities Identities) who,
-        CallOrigin origin,
-        string requestId,
-        DateTimeOffset now,
-        CancellationToken cancel,
-        ServedCall? served = null
-    ) => AnswerAsync(api, operation, JsonInput.Read(body, operation.Input), who, origin, requestId, now, cancel, served);
-
     /// <summary>Runs a call whose input was parsed with the operation's shape. Clears the input's plaintext afterwards.</summary>
     /// <exception cref="AwsException">The request is not valid, or the caller is not authorised.</exception>
     public static async Task<JsonObject> AnswerAsync(

@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.ApiModels;
+using Strongroom.Aws.Requests;
 using Strongroom.Aws.SigV4;
 using Strongroom.Files;
 
@@ -44,9 +45,10 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
                 await Task.Yield();
             }
 
+            var input = JsonInput.Read(who.Body, operation.Input);
             var origin = CallOrigin.Of(http, who.Region);
             var signer = (who.Caller, who.Identities);
-            var output = await CheckedCall.AnswerAsync(api, operation, who.Body, signer, origin, requestId, time.GetUtcNow(), http.RequestAborted, call);
+            var output = await CheckedCall.AnswerAsync(api, operation, input, signer, origin, requestId, time.GetUtcNow(), http.RequestAborted, call);
             await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? null : output);
         }
         catch (SignatureException refusal)

@@ -4,6 +4,7 @@ using Strongroom.Aws;
 using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
+using Strongroom.Aws.Requests;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Sts;
 using Strongroom.Deployment.Backups.Catalog;
@@ -102,7 +103,7 @@ internal sealed class ApiWorld : IDisposable
         return CheckedCall.AnswerAsync(
             _api,
             ServiceModel.CloudHsm.Operations[operation],
-            JsonText.Bytes(input),
+            JsonInput.Read(JsonText.Bytes(input), ServiceModel.CloudHsm.Operations[operation].Input),
             (new Caller(Account, bob.Arn, bob.Id), new KnownIdentities(Identities with { Users = [.. Identities.Users, bob] })),
             new CallOrigin("127.0.0.1", true, Region),
             "request",
