@@ -1,7 +1,7 @@
-using System.Security.Cryptography;
 using Strongroom.Aws.Serving;
 using Strongroom.Client;
 using Strongroom.Crypto;
+using Strongroom.Files;
 using Strongroom.Kms.Throttling;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
@@ -282,6 +282,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     /// <summary>Imports the material of a test key, and wipes it. Only TLS protects it, because an RSA key for each import would delay the start.</summary>
     public async Task<Material> SeedAsync(string request, KeyRecord key, byte[] material, CancellationToken cancel)
     {
+        using var clearedOnExit = new ClearedBytes(material);
         try
         {
             return await FinishImportAsync(request, key, importToken: default, "NONE", material, cancel);
@@ -289,10 +290,6 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         catch (AwsException refused) when (refused.Code == KmsErrors.InvalidCiphertext.Code)
         {
             throw KmsErrors.Invalid($"The key material is not a key of spec {key.Spec}.");
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(material);
         }
     }
 
