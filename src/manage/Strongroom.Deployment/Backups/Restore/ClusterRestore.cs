@@ -98,14 +98,14 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     // A drill must not write to the original's repository and receivers. A copy without the KMS serves only to rescue keys, so it is a drill too.
     private bool IsTrial => _options.WithoutRegionStore || _options.WithoutKms;
 
-    /// <summary>Whether DIR has an unfinished restore.</summary>
+    /// <summary>Whether DIR has an unfinished restore. Its journal exists before strongroom.json does.</summary>
     public static bool HasBegun(Layout layout) =>
-        DeploymentFile.Exists(layout) && new Journal(layout).Read().Any(entry => entry.Command == LoadedBackup.Command);
+        new Journal(layout).Read().Any(entry => entry.Command == LoadedBackup.Command);
 
     /// <summary>Whether an unfinished restore of this cluster began as a drill.</summary>
     public static bool BeganAsDrill(Layout layout, string cluster)
     {
-        var earlierRun = HasBegun(layout) ? new Journal(layout).Find(LoadedBackup.Command, cluster) : null;
+        var earlierRun = new Journal(layout).Find(LoadedBackup.Command, cluster);
         return earlierRun is not null && RestoreChecks.IsDrill(earlierRun);
     }
 

@@ -31,6 +31,20 @@ public sealed class ClusterRestoreTests : IDisposable
         Assert.Equal(machine, ClusterRestore.FindEarlierMachine(_site.Layout));
     }
 
+    [Fact]
+    public void Drill_is_recognized_when_it_was_killed_before_it_wrote_the_deployment_file()
+    {
+        var layout = _site.Layout;
+        Directory.CreateDirectory(layout.Root);
+        var drill = new JournalEntry(LoadedBackup.Command, Cluster, ["--without-region-store"], "create the HSM");
+        new Journal(layout).Change(LoadedBackup.Command, Cluster, _ => drill);
+
+        Assert.False(DeploymentFile.Exists(layout));
+        Assert.True(ClusterRestore.HasBegun(layout));
+        Assert.True(ClusterRestore.BeganAsDrill(layout, Cluster));
+        Assert.False(ClusterRestore.BeganAsDrill(layout, OtherCluster));
+    }
+
     [Theory]
     [InlineData(null, false, false, false)]
     [InlineData("one", false, false, true)]
