@@ -104,7 +104,14 @@ public static class ShellEnvironment
             WriteLines(layout, updated);
         }
 
-        ApplicationEnvironment.Write(layout);
+        try
+        {
+            ApplicationEnvironment.Write(layout);
+        }
+        catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
+        {
+            // The HSMs must start even if endpoint.json is damaged. The next start writes the file.
+        }
     }
 
     /// <summary>The first lines. They set the deployment, remove the variables of another one, and add Strongroom's commands to PATH.</summary>

@@ -104,19 +104,27 @@ public sealed class ReadinessTests
         Assert.InRange(Assert.Single(status.Hsms).Starts, 4, 12);
     }
 
-    [Fact]
-    public async Task Start_writes_the_environment_of_the_endpoint()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Start_writes_the_environment_of_the_endpoint_unless_its_settings_are_damaged(bool isDamaged)
     {
+        var cancel = TestContext.Current.CancellationToken;
         using var machine = new MachineFolder();
         new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
         var files = new EndpointFiles(machine.Layout);
         File.Delete(files.Environment);
+        if (isDamaged)
+        {
+            await File.WriteAllTextAsync(files.RecordFile, "{", cancel);
+        }
+
         using var pidFile = PidFile.TryTake(machine.Layout, TimeProvider.System);
         await using var supervisor = new ScriptedSupervisor(machine.Layout.SupervisorSocket);
 
-        await new Readiness(machine.Layout).StartAsync(TestContext.Current.CancellationToken);
+        await new Readiness(machine.Layout).StartAsync(cancel);
 
-        Assert.True(File.Exists(files.Environment));
+        Assert.Equal(!isDamaged, File.Exists(files.Environment));
         Assert.Contains(SupervisorVerb.Reload, supervisor.Verbs);
     }
 
