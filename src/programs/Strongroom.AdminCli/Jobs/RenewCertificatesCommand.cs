@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.Deployment.Disk.Clusters;
@@ -23,7 +24,7 @@ internal static class RenewCertificatesCommand
             [KeepCluster, .. JobCommands.Options, .. RootsOption.All, RootsOption.CustomerCa]
         );
 
-    private static Task RunAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var run = JobCommands.Begin(parsed);
         var job = new CertificateJob(run, withCluster: !parsed.GetValue(KeepCluster));
@@ -36,13 +37,21 @@ internal static class RenewCertificatesCommand
             );
         }
 
-        return JobCommands.RunApprovedAsync(parsed, run, () => job.RunAsync(cancel), cancel, AnswerAsync);
+        // A large cluster needs several answers, but a pipe has the passphrase only once.
+        byte[]? passphrase = null;
+        try
+        {
+            await JobCommands.RunApprovedAsync(parsed, run, () => job.RunAsync(cancel), cancel, AnswerAsync);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(passphrase);
+        }
 
         async Task<string> AnswerAsync()
         {
             var folder = RootsOption.Find(parsed);
-            var passphrase = RootsOption.ReadPassphrase(parsed, folder);
-            using var clearedOnExit = new ClearedBytes(passphrase);
+            passphrase ??= RootsOption.ReadPassphrase(parsed, folder);
             var customer = RootsOption.FindCustomerCa(parsed) ?? new CustomerAuthority(parsed.Layout().Customer);
             return await job.AnswerAsync(new CeremonyRoots(folder), customer, passphrase, cancel);
         }
