@@ -20,7 +20,7 @@ internal sealed class AttributeList
     }
 
     public static KeyAttribute Named(string name) =>
-        KeyAttribute.Find(name)
+        KeyAttribute.All.FirstOrDefault(attribute => attribute.Name == name)
         ?? throw new CommandRefusedException(
             $"Unknown attribute {name}. Known attributes: {string.Join(", ", KeyAttribute.All.Select(attribute => attribute.Name))}"
         );

@@ -7,12 +7,10 @@ namespace Strongroom.CloudHsmCli.Attributes;
 /// <param name="Numbers">The CKK_ numbers. A new key with this name gets the first one.</param>
 internal sealed record KeyKind(string Name, params ulong[] Numbers)
 {
-    /// <summary>CloudHSM calls all curves "ec". PKCS#11 has separate types for Edwards and Montgomery.</summary>
-    public const ulong Edwards = Ckk.EcEdwards;
-
     public static KeyKind Rsa { get; } = new("rsa", Ckk.Rsa);
 
-    public static KeyKind Ec { get; } = new("ec", Ckk.Ec, Edwards);
+    /// <summary>CloudHSM calls all curves "ec". PKCS#11 has separate types for Edwards and Montgomery.</summary>
+    public static KeyKind Ec { get; } = new("ec", Ckk.Ec, Ckk.EcEdwards);
 
     public static KeyKind GenericSecret { get; } = new("generic-secret", Ckk.GenericSecret);
 

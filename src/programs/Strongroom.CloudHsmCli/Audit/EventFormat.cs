@@ -3,7 +3,6 @@ using Strongroom.Audit.Exports;
 
 namespace Strongroom.CloudHsmCli.Audit;
 
-/// <summary>The text formats of events.</summary>
 internal static class EventFormat
 {
     public const string JsonLinesName = "json";

@@ -33,9 +33,12 @@ internal static class HealthCommand
         var hsms = await EveryHsm.AskAsync(cluster, (hsm, _, cancel) => HsmHealth.AskAsync(hsm, cancel), call.Cancel);
         var answers = hsms.Select(hsm => hsm.Value).OfType<HsmHealth>().ToArray();
         var answering = hsms.First(hsm => hsm.Value is not null).Address;
+
+        // HSMs of older releases do not send their settings with their health. The first release never sends them.
         var settings = answers.Select(answer => answer.Settings).FirstOrDefault(sent => sent.Length > 0)
-            ?? await SettingsAsync(cluster, answering, call.Cancel);
-        var admins = await CountAdminsAsync(cluster, answering, call.Cancel);
+            ?? await TryListAsync(cluster, answering, client => client.ListSettingsAsync(call.Cancel));
+        var users = await TryListAsync(cluster, answering, client => client.ListUsersAsync(call.Cancel));
+        var admins = users.Count(user => user.Role == (ulong)Role.Admin);
         string[] warnings = [.. hsms.SelectMany(hsm => Trouble(hsm, hsms.Count, settings)).Concat(OwnCertificates(cluster.Configuration)).Distinct()];
         var isDegraded = hsms.Any(hsm => hsm.Value is null or { IsStoreAway: true });
         return new JsonObject
@@ -101,27 +104,17 @@ internal static class HealthCommand
     private static string? Value(WireSetting[] settings, string name) =>
         settings.Where(setting => setting.Name == name).Select(setting => setting.Value).FirstOrDefault();
 
-    // Listing users needs no login. Returns 0 if the HSM does not answer.
-    private static async Task<int> CountAdminsAsync(ClusterLink cluster, HostAndPort hsm, CancellationToken cancel)
+    // Asks without a login. Returns an empty list if the HSM refuses or does not answer.
+    private static async Task<T[]> TryListAsync<T>(
+        ClusterLink cluster,
+        HostAndPort hsm,
+        Func<HsmClient, Task<IReadOnlyList<T>>> list
+    )
     {
         await using var client = cluster.Single(hsm, EveryHsm.Within);
         try
         {
-            return (await client.ListUsersAsync(cancel)).Count(user => user.Role == (ulong)Role.Admin);
-        }
-        catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException)
-        {
-            return 0;
-        }
-    }
-
-    // HSMs of older releases do not send their settings with their health. HSMs of the first release do not send them at all.
-    private static async Task<WireSetting[]> SettingsAsync(ClusterLink cluster, HostAndPort hsm, CancellationToken cancel)
-    {
-        await using var client = cluster.Single(hsm, EveryHsm.Within);
-        try
-        {
-            return [.. await client.ListSettingsAsync(cancel)];
+            return [.. await list(client)];
         }
         catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException)
         {

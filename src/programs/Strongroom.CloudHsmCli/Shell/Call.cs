@@ -7,8 +7,6 @@ internal sealed class Call(CommandShell shell, ParseResult parsed, CancellationT
 {
     public CommandShell Shell { get; } = shell;
 
-    public ParseResult Parsed { get; } = parsed;
-
     public CancellationToken Cancel { get; } = cancel;
 
     /// <summary>Whether something is missing in the answer because an HSM did not answer. Then the exit status is 2.</summary>
@@ -16,9 +14,9 @@ internal sealed class Call(CommandShell shell, ParseResult parsed, CancellationT
 
     public Prompt Prompt => Shell.Prompt;
 
-    public T? Get<T>(Option<T> option) => Parsed.GetValue(option);
+    public T? Get<T>(Option<T> option) => parsed.GetValue(option);
 
-    public T Need<T>(Option<T> option) => Parsed.GetRequiredValue(option);
+    public T Need<T>(Option<T> option) => parsed.GetRequiredValue(option);
 
     /// <summary>Returns the cluster, without logging in.</summary>
     public ClusterLink Cluster() => Shell.Cluster(Get(CommonOptions.ClusterId));

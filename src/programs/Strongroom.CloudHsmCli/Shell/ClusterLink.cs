@@ -28,21 +28,15 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     /// <summary>Returns the read-write session in which this program manages keys.</summary>
     public async Task<HsmSession> SessionAsync(CancellationToken cancel) => _session ??= await Client.OpenSessionAsync(readWrite: true, cancel);
 
-    public async Task LogInAsync(Credentials credentials, CancellationToken cancel)
-    {
-        await InOneFormAsync(credentials, password => Client.LoginAsync(credentials.Identity.UserType, credentials.Identity.Name, password, cancel), cancel);
-        Login = credentials.Identity;
-    }
+    public Task LogInAsync(Credentials credentials, CancellationToken cancel) =>
+        InOneFormAsync(credentials, password => Client.LoginAsync(credentials.Identity.UserType, credentials.Identity.Name, password, cancel), cancel);
 
-    public async Task LogInAsync(Credentials credentials, ReadOnlyMemory<byte> challenge, ReadOnlyMemory<byte> signature, CancellationToken cancel)
-    {
-        await InOneFormAsync(
+    public Task LogInAsync(Credentials credentials, ReadOnlyMemory<byte> challenge, ReadOnlyMemory<byte> signature, CancellationToken cancel) =>
+        InOneFormAsync(
             credentials,
             password => Client.LoginWithMfaAsync(credentials.Identity.UserType, credentials.Identity.Name, password, challenge, signature, cancel),
             cancel
         );
-        Login = credentials.Identity;
-    }
 
     public async Task LogOutAsync(CancellationToken cancel)
     {
@@ -61,6 +55,7 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
         try
         {
             await PasswordForms.TryAsync(Client, forms, TypedText.FormsOf, login, cancel);
+            Login = credentials.Identity;
         }
         finally
         {

@@ -15,19 +15,13 @@ internal static class Envelope
     // The output is for terminals and scripts, not for HTML, so "+" and non-ASCII letters are not escaped.
     private static readonly JsonWriterOptions Pretty = new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Runs a command and prints its answer. All refusals and failures of commands are caught here.</summary>
-    public static async Task<int> RunAsync(Call call, Func<Call, Task<JsonNode>> command)
-    {
-        try
+    /// <summary>Runs a command and prints its answer, or why it has failed.</summary>
+    public static Task<int> RunAsync(Call call, Func<Call, Task<JsonNode>> command) =>
+        StreamAsync(call, async _ =>
         {
             var data = await command(call);
-            return Print(call.Shell, call.Get(CommonOptions.Output) == CommonOptions.Table, Status(call), data);
-        }
-        catch (Exception e)
-        {
-            return Fail(call.Shell, e);
-        }
-    }
+            Print(call.Shell, call.Get(CommonOptions.Output) == CommonOptions.Table, Status(call), data);
+        });
 
     /// <summary>Runs a command that prints while it runs. Only a refusal is printed as an answer.</summary>
     public static async Task<int> StreamAsync(Call call, Func<Call, Task> command)
