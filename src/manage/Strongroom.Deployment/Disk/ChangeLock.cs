@@ -4,18 +4,15 @@ namespace Strongroom.Deployment.Disk;
 /// Lets only one command at a time create, join, remove or delete HSMs of a deployment. Each of these takes several steps. Without this lock, two commands at
 /// the same time could continue with the half-finished work of the other. The lock is also released when the process ends.
 /// </summary>
-public sealed class ChangeLock : IDisposable
+public static class ChangeLock
 {
     // A command may wait for a passphrase that a person types.
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(10);
-    private readonly FileStream _held;
-
-    private ChangeLock(FileStream held) => _held = held;
 
     /// <summary>Waits until no other command changes the deployment's HSMs.</summary>
     /// <param name="waits">Called once if another command has the lock.</param>
     /// <exception cref="RefusalException">Another command has had the lock for ten minutes.</exception>
-    public static async Task<ChangeLock> TakeAsync(Layout layout, TimeProvider time, CancellationToken cancel, Action? waits = null)
+    public static async Task<IDisposable> TakeAsync(Layout layout, TimeProvider time, CancellationToken cancel, Action? waits = null)
     {
         ArgumentNullException.ThrowIfNull(layout);
         Directory.CreateDirectory(layout.Root);
@@ -24,7 +21,7 @@ public sealed class ChangeLock : IDisposable
         {
             if (TryOpenExclusively(Path.Combine(layout.Root, "changes.lock")) is { } lockFile)
             {
-                return new ChangeLock(lockFile);
+                return lockFile;
             }
 
             waits?.Invoke();
@@ -39,8 +36,6 @@ public sealed class ChangeLock : IDisposable
             await poll.PauseAsync(cancel);
         }
     }
-
-    public void Dispose() => _held.Dispose();
 
     internal static FileStream? TryOpenExclusively(string path)
     {

@@ -24,6 +24,15 @@ internal static class IfPresent
 
     public static string[] ReadLines(string file) => File.Exists(file) ? File.ReadAllLines(file) : [];
 
+    /// <summary>Unlike <see cref="File.Delete"/>, this also succeeds if the file's folder is missing.</summary>
+    public static void DeleteFile(string file)
+    {
+        if (File.Exists(file))
+        {
+            File.Delete(file);
+        }
+    }
+
     public static void DeleteFolder(string folder)
     {
         if (Directory.Exists(folder))

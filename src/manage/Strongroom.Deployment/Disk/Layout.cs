@@ -1,22 +1,18 @@
 namespace Strongroom.Deployment.Disk;
 
 /// <summary>The paths of all files of a deployment. DIR stands for the deployment's directory. All paths are absolute.</summary>
-public sealed class Layout
+public sealed class Layout(string directory)
 {
-    public Layout(string directory) => Root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
-
-    private Layout(Layout parent, string folder) => Root = Path.Combine(parent.Root, folder);
-
-    public string Root { get; }
+    public string Root { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
 
     /// <summary>The name or id of the user that gets access to etcd's files. Null or empty if it names none.</summary>
     public string? EtcdUserName { get; init; }
 
     /// <summary>The temporary folder into which <c>strongroom backup verify</c> restores.</summary>
-    internal Layout BackupTest => new(this, "backup-test");
+    internal Layout BackupTest => new(Path.Combine(Root, "backup-test"));
 
     /// <summary>The folder that contains a backup's KMS until it is put into use.</summary>
-    internal Layout RestoredKms => new(this, "restored-kms");
+    internal Layout RestoredKms => new(Path.Combine(Root, "restored-kms"));
 
     /// <summary>The audit logs of the HSMs on which a backup has passed its test.</summary>
     public string TestedBackups => Path.Combine(Root, "tested-backups");

@@ -6,7 +6,7 @@ namespace Strongroom.Deployment.Procedures;
 public static class HsmChanges
 {
     /// <summary>Waits until no other command changes the deployment's HSMs. Read the deployment again afterwards, because it may have changed.</summary>
-    public static Task<ChangeLock> BeginAsync(Layout layout, IProgress<ProgressReport> progress, TimeProvider time, CancellationToken cancel) =>
+    public static Task<IDisposable> BeginAsync(Layout layout, IProgress<ProgressReport> progress, TimeProvider time, CancellationToken cancel) =>
         ChangeLock.TakeAsync(layout, time, cancel, () =>
             progress.Note($"Another command is changing the HSMs of {layout.Root}. This command continues when that one has ended.")
         );

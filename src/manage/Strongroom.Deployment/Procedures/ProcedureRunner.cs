@@ -15,7 +15,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
     {
         RequireChecksFirst(procedure);
         procedure = (progress as IProcedureHook)?.Wrap(procedure) ?? procedure;
-        ChangeLock? heldLock = null;
+        IDisposable? heldLock = null;
 
         // A run that is refused before its first change leaves the journal as it was.
         var isRecording = false;

@@ -11,6 +11,7 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Setup.Ceremony;
@@ -266,22 +267,7 @@ public sealed class BackupTest(
     {
         using var root = X509Certificate2.CreateFromPem(new CeremonyRoots(ceremony).Certificate(RootKind.Owner));
         var pem = _hsms.Select(hsm => new HsmStateFolders(layout).ReadAuditCertificate(hsm)).OfType<string>().FirstOrDefault();
-        if (pem is null)
-        {
-            return;
-        }
-
-        using var ofHsm = X509Certificate2.CreateFromPem(pem);
-        using var chain = new X509Chain();
-        chain.ChainPolicy = new()
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            CustomTrustStore = { root },
-            RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-            VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid,
-        };
-        if (!chain.Build(ofHsm))
+        if (pem is not null && !HsmCertificates.IsIssuer(root.ExportCertificatePem(), pem))
         {
             throw new RefusalException(
                 $"The identity CAs in {ceremony} have not certified the HSMs of {cluster.Cluster}.",

@@ -9,28 +9,18 @@ using Strongroom.Deployment.Servers.Kms;
 namespace Strongroom.Deployment.Disk.Clusters;
 
 /// <summary>A member of kms.json that is the same for all servers. Client certificates are not shared, because they identify a machine.</summary>
-public sealed class KmsSetting : SharedSetting
+public sealed class KmsSetting(KmsFiles files, string member) : SharedSetting($"kms/{member}", files.RecordFile)
 {
     internal const string TrailDays = "trail_days";
     internal const string TrailGigabytes = "trail_gigabytes";
 
     private static readonly string[] Members = ["quotas", "proxy_addresses", "proxy_timeout_ms", "proxy_authorities", "attestation_authorities"];
 
-    private readonly KmsFiles _files;
-    private readonly string _member;
-
-    private KmsSetting(KmsFiles files, string member)
-        : base($"kms/{member}", files.RecordFile)
-    {
-        _files = files;
-        _member = member;
-    }
-
-    public override string Title => $"\"{_member}\" in {FileName}";
+    public override string Title => $"\"{member}\" in {FileName}";
 
     public override bool IsRestoredAsFile => true;
 
-    private bool NamesAuthorities => _member.EndsWith("_authorities", StringComparison.Ordinal);
+    private bool NamesAuthorities => member.EndsWith("_authorities", StringComparison.Ordinal);
 
     public override JsonNode? Read()
     {
@@ -44,7 +34,7 @@ public sealed class KmsSetting : SharedSetting
             return SettingFile.ReadAuthorities((string)value!);
         }
 
-        if (_member == "proxy_addresses" && !value.AsObject().All(host => IPEndPoint.TryParse((string?)host.Value ?? "", out _)))
+        if (member == "proxy_addresses" && !value.AsObject().All(host => IPEndPoint.TryParse((string?)host.Value ?? "", out _)))
         {
             throw new RefusalException("Each value in proxy_addresses must be an IP address with a port.");
         }
@@ -58,10 +48,10 @@ public sealed class KmsSetting : SharedSetting
         {
             var pem = (string)value!;
             var localFile = (string?)ReadMember();
-            value = SettingFile.WriteAuthorities(pem, localFile is null ? [] : [localFile], _files.Folder);
+            value = SettingFile.WriteAuthorities(pem, localFile is null ? [] : [localFile], files.Folder);
         }
 
-        SettingFile.WriteMember(FileName, _member, value);
+        SettingFile.WriteMember(FileName, member, value);
     }
 
     /// <summary>The settings in the KMS's store.</summary>
@@ -79,5 +69,5 @@ public sealed class KmsSetting : SharedSetting
         return File.Exists(files.RecordFile) ? members.Select(member => new KmsSetting(files, member)) : [];
     }
 
-    private JsonNode? ReadMember() => JsonSerializer.SerializeToNode(_files.Read(), KmsJson.Default.KmsRecord!)?[_member];
+    private JsonNode? ReadMember() => JsonSerializer.SerializeToNode(files.Read(), KmsJson.Default.KmsRecord!)?[member];
 }

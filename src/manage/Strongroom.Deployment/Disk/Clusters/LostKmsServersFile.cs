@@ -27,11 +27,5 @@ internal sealed class LostKmsServersFile(Layout layout, ClusterId cluster)
         PrivateFile.Write(_file, string.Concat(servers.Select(server => server + "\n")));
     }
 
-    public void Delete()
-    {
-        if (Exists)
-        {
-            File.Delete(_file);
-        }
-    }
+    public void Delete() => IfPresent.DeleteFile(_file);
 }

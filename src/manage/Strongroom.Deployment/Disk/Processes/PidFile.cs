@@ -6,20 +6,12 @@ namespace Strongroom.Deployment.Disk.Processes;
 /// supervisor.lock and supervisor.pid. The lock shows that a supervisor runs, and the pid file contains its process id. Without the lock, the pid file is
 /// outdated and has no meaning. There are two files, because .NET's own advisory lock would prevent readers from reading the content.
 /// </summary>
-internal sealed class PidFile : IDisposable
+internal sealed class PidFile(FileStream held, Layout layout) : IDisposable
 {
     private static readonly TimeSpan ProbeWithin = TimeSpan.FromSeconds(1);
 
     // A killed process keeps its files open until the kernel has released its memory.
     private static readonly TimeSpan DyingWithin = TimeSpan.FromSeconds(10);
-    private readonly FileStream _held;
-    private readonly Layout _layout;
-
-    private PidFile(FileStream held, Layout layout)
-    {
-        _held = held;
-        _layout = layout;
-    }
 
     /// <summary>Takes the lock and writes the id of this process. Null if another supervisor has the lock.</summary>
     /// <param name="isServed">Whether another supervisor listens on its socket. If not, it may be ending, so this method waits longer.</param>
@@ -72,16 +64,16 @@ internal sealed class PidFile : IDisposable
     }
 
     /// <summary>Whether DIR still contains the lock that this process holds. False if the lock file was removed, even if it was created again.</summary>
-    public bool IsInPlace() => Holder(_layout) == Environment.ProcessId;
+    public bool IsInPlace() => Holder(layout) == Environment.ProcessId;
 
     public void Dispose()
     {
         if (IsInPlace())
         {
-            File.Delete(_layout.PidFile);
+            File.Delete(layout.PidFile);
         }
 
-        _held.Dispose();
+        held.Dispose();
     }
 
     private static string LockFile(Layout layout) => Path.ChangeExtension(layout.PidFile, ".lock");

@@ -14,11 +14,5 @@ internal sealed class AuditReceiptFile(Layout layout, HsmRecord hsm)
     public void Write(Func<string, bool> isReadBack) => PrivateFile.WriteIfChanged(Receipt, StoredReceipt.Describe(_folder, isReadBack));
 
     /// <summary>Tells the HSM that there is no repository to wait for.</summary>
-    public void Delete()
-    {
-        if (File.Exists(Receipt))
-        {
-            File.Delete(Receipt);
-        }
-    }
+    public void Delete() => IfPresent.DeleteFile(Receipt);
 }

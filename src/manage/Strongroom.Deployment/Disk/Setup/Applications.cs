@@ -55,10 +55,8 @@ public sealed class Applications(Layout layout)
 
     internal void DeleteFiles(string name)
     {
-        foreach (var file in ((string[])[EnvironmentOf(name), BundleOf(name)]).Where(File.Exists))
-        {
-            File.Delete(file);
-        }
+        IfPresent.DeleteFile(EnvironmentOf(name));
+        IfPresent.DeleteFile(BundleOf(name));
     }
 
     /// <summary>The line with which an application's file gets the cluster's settings.</summary>

@@ -29,14 +29,9 @@ public sealed class DevelopmentFolder : IDisposable
         Layout = layout;
         _isTemporary = isTemporary;
         var file = Path.Combine(Directory.CreateDirectory(layout.Root, PrivateFile.OwnerOnlyDirectory).FullName, LockName);
-        try
-        {
-            _lock = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-        }
-        catch (IOException) when (File.Exists(file))
-        {
-            throw new RefusalException($"Another `strongroom dev` runs in {layout.Root}.", "Stop it, or choose another --dir.");
-        }
+        _lock =
+            ChangeLock.TryOpenExclusively(file)
+            ?? throw new RefusalException($"Another `strongroom dev` runs in {layout.Root}.", "Stop it, or choose another --dir.");
     }
 
     public Layout Layout { get; }

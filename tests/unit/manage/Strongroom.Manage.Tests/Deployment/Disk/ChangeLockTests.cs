@@ -39,5 +39,5 @@ public sealed class ChangeLockTests : EmptyDeployment
         Assert.Equal(1, _notices);
     }
 
-    private Task<ChangeLock> TakeAsync() => ChangeLock.TakeAsync(Layout, _clock, Cancel, () => _notices++);
+    private Task<IDisposable> TakeAsync() => ChangeLock.TakeAsync(Layout, _clock, Cancel, () => _notices++);
 }
