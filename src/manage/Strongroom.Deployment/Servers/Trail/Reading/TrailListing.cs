@@ -10,7 +10,6 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
 {
     private readonly Dictionary<string, ArchivedLog> _archives = [];
     private readonly Dictionary<string, string> _cacheFailures = [];
-    private readonly TrailFolders _folders = folders;
     private string? _ownSource;
 
     /// <summary>The id of this machine's log. Null before its first mark.</summary>
@@ -59,7 +58,7 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
     {
         foreach (var (source, archive) in _archives.Where(entry => entry.Key != _ownSource))
         {
-            LogCopy.Create(_folders.Copies, source).Trim(archive, maxBytes);
+            LogCopy.Create(folders.Copies, source).Trim(archive, maxBytes);
         }
     }
 
@@ -91,7 +90,7 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
     {
         try
         {
-            return await new LogFetcher(store, _folders.Copies) { IsCache = true }.FetchAsync(source, cancel);
+            return await new LogFetcher(store, folders.Copies) { IsCache = true }.FetchAsync(source, cancel);
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
@@ -102,12 +101,12 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
 
     private TrailSource[] Combine()
     {
-        var stored = _archives.Keys.Where(source => source != _ownSource).Select(source => Path.Combine(_folders.Copies, source));
-        var listed = _folders.ListLogs().Union(stored).ToArray();
+        var stored = _archives.Keys.Where(source => source != _ownSource).Select(source => Path.Combine(folders.Copies, source));
+        var listed = folders.ListLogs().Union(stored).ToArray();
         List<TrailSource> logs = [];
         foreach (var folder in listed.OrderBy(folder => BranchOf(folder).Number))
         {
-            var sourceName = folder == _folders.Own ? _ownSource ?? "" : Path.GetFileName(folder);
+            var sourceName = folder == folders.Own ? _ownSource ?? "" : Path.GetFileName(folder);
             var archive = _archives.GetValueOrDefault(sourceName);
             var outage = archive is null ? Outage ?? Uncopied : Uncopied;
             var earlier = logs.Where(log => IdOf(log) == BranchOf(folder).Log);
@@ -118,5 +117,5 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
     }
 
     // This machine's own folder is always the newest branch of its log.
-    private LogBranch BranchOf(string folder) => folder == _folders.Own ? new(Own ?? "", int.MaxValue) : LogBranch.Parse(Path.GetFileName(folder));
+    private LogBranch BranchOf(string folder) => folder == folders.Own ? new(Own ?? "", int.MaxValue) : LogBranch.Parse(Path.GetFileName(folder));
 }
