@@ -45,8 +45,8 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
 
         var answer = await AskAsync(source, key);
         var material = File.ReadAllBytes(FilePath);
+        using var clearedOnExit = new ClearedBytes(material);
         var isSame = MaterialCheck.Gives(SpecOf(key), material, _challenge, answer);
-        CryptographicOperations.ZeroMemory(material);
         return isSame == false ? MoveResult.Failed($"{FileName} is not the material of this key, and was not imported; correct the file") : null;
     }
 

@@ -31,8 +31,8 @@ internal static class ActivateCommand
 
         var given = call.Get(Code) ?? call.Shell.Variable(CodeVariable);
         var code = given is null ? call.Prompt.Password("Enter the one-time activation code") : Encoding.UTF8.GetBytes(given);
-        var password = PasswordChoice.New(call.Prompt, call.Get(Password));
         using var clearedCode = new ClearedBytes(code);
+        var password = PasswordChoice.New(call.Prompt, call.Get(Password));
         using var clearedPassword = new ClearedBytes(password);
         await cluster.Client.ActivateAsync(code, password, call.Cancel);
         await Console.Error.WriteLineAsync(HealthCommand.OnlyAdmin);

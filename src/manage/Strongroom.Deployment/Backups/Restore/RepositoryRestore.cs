@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using System.Security.Cryptography;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
@@ -187,6 +186,7 @@ public sealed class RepositoryRestore(
         await FetchAsync(backup, restore is null ? null : path, cancel);
         var usesManifestKey = options.RootKey is null && backup.Manifest?.RootKey is not null;
         var rootKey = usesManifestKey && regionKey is not null ? OpenRootKey(backup, regionKey) : null;
+        using var clearedKey = new ClearedBytes(rootKey);
 
         // The restore refuses a cluster that is already here, so a plan would mislead.
         if (restore is null || !IsRestored(backup))
@@ -205,7 +205,6 @@ public sealed class RepositoryRestore(
 
         if (restore is null)
         {
-            CryptographicOperations.ZeroMemory(rootKey);
             if (PlannedCeremony is not null)
             {
                 RestoreChecks.CompareIdentityCas(PlannedCeremony, backup.Manifest?.IdentityCa, progress);

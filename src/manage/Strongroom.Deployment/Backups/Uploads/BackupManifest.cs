@@ -93,6 +93,15 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
         }
     }
 
+    /// <summary>Decrypts the root key only to check it, and clears the plaintext.</summary>
+    /// <returns>False if a passphrase or shares open the backup.</returns>
+    /// <exception cref="DamagedManifestException">The root key was encrypted under another region key.</exception>
+    public bool CheckRootKey(byte[] regionKey)
+    {
+        using var clearedKey = new ClearedBytes(OpenRootKey(regionKey));
+        return RootKey is not null;
+    }
+
     private bool Describes(string id) =>
         Backup is { Content: { } cluster, Hsm: { } hsm, Region: { } region, Mode: "FIPS" or "NON_FIPS", HsmType: not null }
         && Backup.Backup == id

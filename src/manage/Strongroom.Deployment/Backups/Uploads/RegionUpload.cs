@@ -28,6 +28,7 @@ internal static class RegionUpload
         var stored = backup with { Bytes = content.Length, Sha256 = await repository.UploadAsync(backup.Backup + Ending, content, cancel) };
         var root = BackupFile.ReadOrNull(file)?.RootOfTrust;
         var rootKey = root is null or RootsOfTrust.InFile ? await new RootKeyCopies(layout).ReadAsync(backup.Hsm!, cancel) : null;
+        using var clearedKey = new ClearedBytes(rootKey);
         var manifest = BackupManifest.Of(stored, rootKey, regionKey) with
         {
             RootOfTrust = root,
@@ -44,7 +45,7 @@ internal static class RegionUpload
             // The manifest of an interrupted attempt has another nonce, but is as good.
             var earlier = BackupManifest.Parse(await repository.ReadSmallAsync(name, null, cancel), backup.Backup);
             var isSame = earlier.Backup.Sha256 == stored.Sha256 && earlier.RegionKeyId == manifest.RegionKeyId;
-            if (!isSame || (rootKey is not null && earlier.OpenRootKey(regionKey) is null))
+            if (!isSame || (rootKey is not null && !earlier.CheckRootKey(regionKey)))
             {
                 throw;
             }

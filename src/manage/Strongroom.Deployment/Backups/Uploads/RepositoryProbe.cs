@@ -54,7 +54,7 @@ internal static class RepositoryProbe
             try
             {
                 manifest = BackupManifest.Parse(await repository.ReadSmallAsync(id + BackupManifest.Ending, null, cancel), id);
-                if (manifest.OpenRootKey(key) is not null || manifest.RegionKeyId == BackupManifest.IdOf(key))
+                if (manifest.CheckRootKey(key) || manifest.RegionKeyId == BackupManifest.IdOf(key))
                 {
                     return null;
                 }
@@ -84,7 +84,7 @@ internal static class RepositoryProbe
         try
         {
             await repository.UploadAsync(name, BackupManifest.Of(entry, secret, key).Write(), cancel);
-            BackupManifest.Parse(await repository.ReadSmallAsync(name, null, cancel), id).OpenRootKey(key);
+            BackupManifest.Parse(await repository.ReadSmallAsync(name, null, cancel), id).CheckRootKey(key);
         }
         finally
         {

@@ -186,6 +186,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
         var isOfThisCluster = isSamePlace && records.Current.Find(backup.Content) is { Deleted: null };
         if (manifest.OpenRootKey(_key) is { } rootKey)
         {
+            using var clearedKey = new ClearedBytes(rootKey);
             new RootKeyCopies(layout).Add(backup.Hsm!, rootKey);
         }
 

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Strongroom.Deployment.Backups.Uploads;
 
 namespace Strongroom.Deployment.Disk.Backups;
@@ -47,8 +46,8 @@ internal sealed class DownloadFolder(string folder)
     /// <summary>Writes the key in plaintext, clears the array, and returns the file's path.</summary>
     public string WriteRootKey(byte[] rootKey)
     {
+        using var clearedKey = new ClearedBytes(rootKey);
         DurableFile.Replace(RootKeyFile, rootKey, PrivateFile.OwnerOnly);
-        CryptographicOperations.ZeroMemory(rootKey);
         return RootKeyFile;
     }
 

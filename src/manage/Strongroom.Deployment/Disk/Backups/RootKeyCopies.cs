@@ -16,7 +16,8 @@ public sealed class RootKeyCopies(Layout layout)
         foreach (var hsm in hsms.Select(hsm => hsm.Id).Where(hsm => File.Exists(layout.RootKey(hsm)) && !File.Exists(FileOf(hsm.Value))))
         {
             Directory.CreateDirectory(layout.BackupKeys, PrivateFile.OwnerOnlyDirectory);
-            DurableFile.Replace(FileOf(hsm.Value), File.ReadAllBytes(layout.RootKey(hsm)), PrivateFile.OwnerOnly);
+            using var rootKey = new ClearedBytes(File.ReadAllBytes(layout.RootKey(hsm)));
+            DurableFile.Replace(FileOf(hsm.Value), rootKey.Bytes.Span, PrivateFile.OwnerOnly);
         }
     }
 
