@@ -25,6 +25,9 @@ internal static class TableOutput
         {
             case JsonArray { Count: 0 }:
                 break;
+            case JsonArray values when !values.OfType<JsonObject>().Any():
+                console.Write(Values(title, values));
+                break;
             case JsonArray rows:
                 console.Write(Rows(title, rows));
                 break;
@@ -68,6 +71,18 @@ internal static class TableOutput
         {
             WriteNode(console, name, value!);
         }
+    }
+
+    private static Table Values(string? title, JsonArray values)
+    {
+        var table = new Table { Border = TableBorder.Rounded, ShowHeaders = title is not null };
+        table.AddColumn(new TableColumn(new Text(title ?? "", new Style(decoration: Decoration.Bold))));
+        foreach (var value in values)
+        {
+            table.AddRow(new Text(Cell(value)));
+        }
+
+        return table;
     }
 
     private static Table Rows(string? title, JsonArray rows)
