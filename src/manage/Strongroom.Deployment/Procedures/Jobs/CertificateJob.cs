@@ -93,6 +93,23 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         return _request.ToArguments(question, approved.Answer);
     }
 
+    /// <summary>Warns if later groups remain, because <c>job resume</c> finishes only the open group.</summary>
+    internal static Task CloseAsync(JobRun resumed, Job job)
+    {
+        var arguments = job.ParseArguments();
+        var hsms = resumed.Records.ListMembers().Select(member => member.Hsm);
+        var groups = RenewalRequest.ForGroups(hsms, (bool?)arguments["with_cluster"] == true);
+        if (groups.Length > 1 && !groups[^1].IsFor(arguments))
+        {
+            var renew = OwnCommand.In(resumed.Layout, "certificate renew");
+            resumed.Progress.Warning(
+                $"This job has renewed only one group of HSMs. For the others, repeat with the same options: {renew}"
+            );
+        }
+
+        return Task.CompletedTask;
+    }
+
     internal static ProcedureStep[] Install(JobTurn turn) =>
         [
             Change("install the HSM's certificates", turn.RunInHsmAsync),
