@@ -5,7 +5,7 @@ namespace Strongroom.Deployment.Hsms;
 
 /// <summary>The state of an HSM, as the supervisor and the HSM itself report it.</summary>
 /// <param name="Cause">Why it does not serve, or why it can't read its cluster's store. Otherwise empty.</param>
-/// <param name="RootOfTrust">file or passphrase.</param>
+/// <param name="RootOfTrust">One of <see cref="RootsOfTrust.All"/>.</param>
 /// <param name="Address">The address at which it serves applications.</param>
 /// <param name="Ceremony">The folder of the roots that certified it; null for DIR/ceremony.</param>
 /// <param name="IsSupervised">Whether a supervisor reports it.</param>
@@ -33,9 +33,6 @@ public sealed record HsmStatus(
 {
     [JsonIgnore]
     public HsmId Id => HsmId.Parse(Hsm);
-
-    /// <summary>The root of trust that needs no passphrase.</summary>
-    public const string KeyInFile = "file";
 
     /// <summary>Whether it counts as down only because its process has not answered. It may be slow.</summary>
     public bool IsSilent { get; init; }

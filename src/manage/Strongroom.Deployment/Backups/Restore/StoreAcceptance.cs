@@ -295,7 +295,7 @@ public sealed class StoreAcceptance(
         {
             HsmRunState.Down => hsm.IsSupervised,
             HsmRunState.Starting => true,
-            HsmRunState.Sealed => hsm.RootOfTrust == HsmStatus.KeyInFile, // It unseals itself, but waits for its store.
+            HsmRunState.Sealed => hsm.RootOfTrust == RootsOfTrust.InFile, // It unseals itself, but waits for its store.
             HsmRunState.Active => !hsm.IsServing,
             _ => false,
         };

@@ -80,7 +80,7 @@ public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
     internal static void RefuseWeakerRoot(SentApplication application, string usual)
     {
         var root = application.UnchosenRootOfTrust;
-        if (root == HsmStatus.KeyInFile && usual != root)
+        if (root == RootsOfTrust.InFile && usual != root)
         {
             throw new RefusalException(
                 $"{application.Hsm} has the root of trust {root}, and the HSMs of {application.Cluster} have {usual}: anyone who copies its directory would have the cluster's keys. On its machine, delete it with `strongroom cluster delete {application.Cluster}` and repeat `strongroom hsm enroll` with --root-of-trust {usual}. To keep it as it is, repeat `strongroom hsm enroll` with --root-of-trust {root}."

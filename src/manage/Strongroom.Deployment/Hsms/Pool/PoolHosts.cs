@@ -139,7 +139,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
 
     private IEnumerable<DeployedCluster> InEtcd => DeploymentFile.Read(layout).Clusters.Where(cluster => new ClusterStore(layout, cluster).IsEtcd);
 
-    private bool IsAttended(DeployedCluster cluster) => new ClusterControl(layout).RootOfTrust(cluster) != HsmStatus.KeyInFile;
+    private bool IsAttended(DeployedCluster cluster) => new ClusterControl(layout).RootOfTrust(cluster) != RootsOfTrust.InFile;
 
     private void RequireUnattended(PoolHost host)
     {

@@ -4,6 +4,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Pkcs11;
 using Strongroom.Trail;
 using Strongroom.Wire;
 
@@ -142,10 +143,14 @@ internal sealed class TrailAnchoring(Layout layout)
 
                 causes.Add($"{hsm.Hsm}: {cause}");
             }
-            catch (Exception silent)
-                when (silent is HsmRefusedException or HsmUnreachableException or OperationCanceledException && !cancel.IsCancellationRequested)
+            catch (HsmRefusedException refused)
             {
-                causes.Add(silent is HsmRefusedException ? $"{hsm.Hsm} runs an earlier release" : $"{hsm.Hsm} does not answer");
+                var isEarlier = refused.Rv == Ckr.FunctionNotSupported;
+                causes.Add(isEarlier ? $"{hsm.Hsm} runs an earlier release" : $"{hsm.Hsm}: {refused.Cause}");
+            }
+            catch (Exception silent) when (silent is HsmUnreachableException or OperationCanceledException && !cancel.IsCancellationRequested)
+            {
+                causes.Add($"{hsm.Hsm} does not answer");
             }
         }
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Audit;
+using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
@@ -13,6 +14,7 @@ using Strongroom.Deployment.Servers.Trail.Delivering;
 using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Clusters;
 using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Pkcs11;
 using Strongroom.Trail;
 using Strongroom.Wire;
 
@@ -69,6 +71,10 @@ public sealed class TrailAnchoringTests : IAsyncDisposable
         Assert.Null(await anchoring.ListAsync(Cancel));
 
         Assert.Equal($"{hsms[0].Name} runs an earlier release; {hsms[1].Name} does not answer; {hsms[2].Name}: it is sealed", anchoring.Cause);
+
+        hsms[2].On<ListTrailsRequest, ListTrailsReply>(_ => throw new HsmRefusedException("", Ckr.DeviceError, "the store fails"));
+        Assert.Null(await anchoring.ListAsync(Cancel));
+        Assert.EndsWith($"{hsms[2].Name}: the store fails", anchoring.Cause, StringComparison.Ordinal);
     }
 
     [Fact]
