@@ -88,6 +88,53 @@ public sealed class HomeSearchTests : IDisposable
     }
 
     [Fact]
+    public async Task Client_moves_to_a_new_HSM_in_its_zone()
+    {
+        _hsms[1].Zone = "near";
+
+        // Ranks are random, so one client could choose this HSM by chance.
+        for (var i = 0; i < 3; i++)
+        {
+            _hsms[0].Listed = [_hsms[0]];
+            await using var client = _cluster.Client(options =>
+                options with
+                {
+                    Zone = "near",
+                    ListInterval = TimeSpan.Zero,
+                }
+            );
+            await EchoAsync(client);
+            Assert.Equal(_hsms[0].Id, client.Home);
+
+            _hsms[0].Listed = _hsms;
+
+            await Waiting.UntilAsync(async () =>
+            {
+                await EchoAsync(client);
+                return client.Home == _hsms[1].Id;
+            });
+        }
+    }
+
+    [Fact]
+    public async Task Home_with_a_session_key_gets_a_last_chance_after_another_HSM_has_answered()
+    {
+        _hsms[1].Receiving = _ => _hsms[0].IsStopped = false;
+
+        // On a busy machine, the last chance can take too long.
+        await Waiting.UntilAsync(async () =>
+        {
+            await using var client = ClientOfAll(options => options with { Patience = TimeSpan.Zero });
+            RunOnly(0);
+            await _cluster.CreateSessionKeyAsync(client);
+
+            RunOnly(1);
+            await EchoAsync(client);
+            return client.Home == _hsms[0].Id;
+        });
+    }
+
+    [Fact]
     public async Task Client_leaves_a_home_that_stays_behind()
     {
         _hsms[0].IsBehind = true;

@@ -161,6 +161,69 @@ public sealed class HsmClientTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(1, 0, true)]
+    [InlineData(2, 1, true)]
+    [InlineData(2, 0, false)]
+    public async Task Home_is_kept_when_it_is_the_only_HSM_or_has_just_changed(int hsms, int movesSince, bool isKept)
+    {
+        using var stopped = new FakeHsm(_lone.Customer) { IsStopped = true };
+        var options = _lone.Options with { Hsms = hsms == 1 ? [Fake.EndPoint] : [Fake.EndPoint, stopped.EndPoint] };
+        await using var pool = new ConnectionPool(options);
+        await CallAsync<EchoRequest, EchoReply>(pool, new(new byte[1]));
+        var open = Assert.Single(pool.Connections);
+
+        pool.LeaveHome(pool.Moves - movesSince);
+
+        Assert.Equal(isKept, open.IsUsable);
+    }
+
+    [Fact]
+    public async Task Home_that_is_behind_is_left_at_once_only_without_a_session_key()
+    {
+        using var stopped = new FakeHsm(_lone.Customer) { IsStopped = true };
+        await using var pool = new ConnectionPool(_lone.Options with { Hsms = [Fake.EndPoint, stopped.EndPoint] });
+        await CallAsync<CreateObjectRequest, CreateObjectReply>(pool, new(3, 1, []));
+        var open = Assert.Single(pool.Connections);
+
+        pool.NoteBehind(pool.Moves);
+        Assert.True(open.IsUsable);
+
+        // The session's key is gone even if the HSM refuses to close the session.
+        Fake.On<CloseSessionRequest, CloseSessionReply>(_ => throw Refusal(Ckr.SessionHandleInvalid));
+        await Assert.ThrowsAsync<HsmRefusedException>(() =>
+            CallAsync<CloseSessionRequest, CloseSessionReply>(pool, new(3))
+        );
+        pool.NoteBehind(pool.Moves);
+        Assert.False(open.IsUsable);
+    }
+
+    [Fact]
+    public async Task Lost_reply_is_not_fetched_when_retries_are_off()
+    {
+        await using var client = new HsmClient(_lone.Options with { TriesAgain = false });
+        Fake.On<DeleteUserRequest, DeleteUserReply>(_ => throw new IOException());
+
+        await Assert.ThrowsAsync<HsmUnreachableException>(() =>
+            client.CallAsync<DeleteUserRequest, DeleteUserReply>(new("bob", 2), Cancel)
+        );
+
+        Assert.Equal(0, Fake.Count(Function.GetLostReply));
+    }
+
+    [Fact]
+    public async Task Key_pair_without_a_handle_is_not_returned_to_the_program()
+    {
+        await using var client = new HsmClient(_lone.Options);
+        Fake.On<GenerateKeyPairRequest, GenerateKeyPairReply>(_ => new(0, 2));
+
+        var refusal = await Assert.ThrowsAsync<HsmRefusedException>(() =>
+            client.CallAsync<GenerateKeyPairRequest, GenerateKeyPairReply>(new(3, 1, new(1, 0), [], []), Cancel)
+        );
+
+        Assert.Equal(Ckr.FunctionFailed, refusal.Rv);
+    }
+
     [Fact]
     public async Task Single_call_is_not_repeated()
     {
@@ -183,6 +246,11 @@ public sealed class HsmClientTests : IDisposable
         Assert.Equal((TestHsm.Cluster, Fake.KeySha256, 0), (probe.ClusterId, probe.KeySha256, Fake.Count(Function.Attach)));
         await Assert.ThrowsAsync<HsmNotTrustedException>(() => ClusterProbe.AskAsync(Fake.EndPoint, ClusterTrust.FromKeys("other", null), Cancel));
     }
+
+    private static Task<TReply> CallAsync<TRequest, TReply>(ConnectionPool pool, TRequest request)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply> =>
+        pool.CallAsync<TRequest, TReply>(pool.Connector.NextId(), request, new(Waiting.Limit), Cancel);
 
     private Exception DropOnce(Function function, ulong later) => Fake.Count(function) == 1 ? new IOException() : Refusal(later);
 }

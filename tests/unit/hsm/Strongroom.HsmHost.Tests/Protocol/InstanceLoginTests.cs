@@ -32,6 +32,21 @@ public sealed class InstanceLoginTests
     }
 
     [Fact]
+    public void HSM_needs_no_clearing_when_it_has_had_no_ticket_or_has_executed_the_login()
+    {
+        var home = _login.VisitOf("home");
+        var other = _login.VisitOf("other");
+        _login.Present(other);
+        _login.Change(_old, home);
+        _login.Present(home);
+
+        _login.Change(_newer, home);
+
+        Assert.Same(_newer, _login.Present(home)?.Ticket);
+        Assert.Same(_newer, _login.Present(other)?.Ticket);
+    }
+
+    [Fact]
     public void Former_home_gets_no_calls_when_its_answer_to_the_ticket_arrives_late()
     {
         var former = _login.VisitOf("former");

@@ -36,6 +36,48 @@ public sealed class KnownHsmsTests
     }
 
     [Fact]
+    public void Working_home_stays_listed_when_the_options_also_have_its_reported_address()
+    {
+        var hsms = Known([At(1), At(77)]);
+        var home = hsms.All[0];
+        hsms.Reached(home, "a");
+        hsms.MoveTo(home);
+
+        hsms.List([Place("a", 77)]);
+        Assert.Equal((true, false, false), (home.IsListed, home.IsDown, hsms.All[1].IsListed));
+
+        hsms.Lose(home);
+        hsms.List([Place("a", 77)]);
+        Assert.Equal((false, true), (home.IsListed, hsms.All[1].IsListed));
+    }
+
+    [Fact]
+    public void HSM_keeps_its_rank_at_a_new_address()
+    {
+        var hsms = Known([At(1)]);
+        hsms.Reached(hsms.All[0], "a");
+        hsms.Lose(hsms.All[0]);
+
+        hsms.List([Place("a", 77)]);
+
+        Assert.Equal(hsms.All[0].Rank, hsms.All[1].Rank);
+    }
+
+    [Fact]
+    public void Working_home_is_tried_first_and_only_a_better_HSM_is_offered()
+    {
+        var hsms = new KnownHsms([At(1)], "y", isSpread: false, _clock);
+        hsms.List([Place("far", 2), Place("near", 3, "y"), Place("also near", 4, "y")]);
+
+        hsms.MoveTo(hsms.All[1]);
+        Assert.Equal("far near", $"{Home(hsms).Id} {hsms.Better()?.Id}");
+        Assert.Equal("near", hsms.Next([hsms.All[1]])?.Id);
+
+        hsms.MoveTo(hsms.All[3]);
+        Assert.Null(hsms.Better());
+    }
+
+    [Fact]
     public void Home_HSM_is_in_the_preferred_zone()
     {
         for (var i = 0; i < 50; i++)

@@ -31,6 +31,21 @@ public sealed class ScoutsTests
     }
 
     [Fact]
+    public async Task Failed_scout_does_not_give_up_an_HSM_that_has_become_home()
+    {
+        using var lone = new LoneHsm();
+        using var connector = new Connector(lone.Options);
+        await using var watch = new SilenceWatch(_ => Task.CompletedTask, new TestClock());
+        var hsms = new KnownHsms(lone.Options.Hsms, "", isSpread: false, new TestClock());
+        var hsm = hsms.All[0];
+        hsms.MoveTo(hsm);
+        lone.Hsm.IsStopped = true;
+
+        Assert.False(await new Scouts(lone.Options, connector, hsms, watch, Cancel).ReachAsync(hsm));
+        Assert.False(hsm.IsDown);
+    }
+
+    [Fact]
     public async Task Busy_connection_gets_further_ones_up_to_the_limit()
     {
         using var lone = new LoneHsm();

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Strongroom.Client;
 using Strongroom.Client.Connections;
 using Strongroom.Wire;
@@ -87,6 +89,50 @@ public sealed class SilenceCheckTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task All_connections_of_an_HSM_that_works_are_replaced_only_after_the_patience()
+    {
+        _other.IsStopped = true;
+        var connections = _silent.Hsm!.Connections;
+        await using var idle = new ScriptedStream().Connect(_silent.Hsm);
+        connections.Add(idle);
+        connections.IsSilent = true;
+
+        var examining = ExamineAsync(outageAfter: null, patience: 3 * Patience);
+        await Waiting.UntilAsync(() => !connections.IsSilent);
+        Assert.Equal((true, true), (_silent.IsOpen, idle.IsOpen));
+
+        _silent.AddSilence(2 * Patience);
+        await examining;
+        Assert.Equal((false, false), (_silent.IsOpen, idle.IsOpen));
+    }
+
+    [Fact]
+    public async Task Home_with_state_is_left_without_patience_when_its_port_is_closed()
+    {
+        // This socket does not listen, so the machine refuses each connection.
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        _silent.Hsm!.Location = new((IPEndPoint)closed.LocalEndPoint!);
+        _state.Note(new CreateObjectRequest(3, 1, []), new CreateObjectReply(FakeHsm.SessionKey));
+
+        await ExamineAsync(outageAfter: null);
+
+        Assert.Equal((false, true), (_silent.IsOpen, _silent.Hsm.IsDown));
+    }
+
+    [Fact]
+    public async Task Silent_HSM_is_left_without_patience_when_another_HSM_has_the_state()
+    {
+        _lone.Hsm.IsStopped = true;
+        _hsms.MoveTo(_hsms.All[1]);
+        _state.Note(new CreateObjectRequest(3, 1, []), new CreateObjectReply(FakeHsm.SessionKey));
+
+        await ExamineAsync(outageAfter: null);
+
+        Assert.Equal((false, true), (_silent.IsOpen, _silent.Hsm!.IsDown));
+    }
+
+    [Fact]
     public async Task Calls_of_a_key_store_fail_when_no_HSM_has_answered_for_too_long()
     {
         _lone.Hsm.IsStopped = true;
@@ -99,9 +145,11 @@ public sealed class SilenceCheckTests : IAsyncLifetime
 
     private static async Task<string> FailureOfAsync(Task call) => (await Assert.ThrowsAsync<HsmUnreachableException>(() => call)).Message;
 
-    private Task ExamineAsync(TimeSpan? outageAfter)
+    private Task ExamineAsync(TimeSpan? outageAfter, TimeSpan? patience = null)
     {
         var scouts = new Scouts(_lone.Options, _connector, _hsms, _watch, Cancel);
-        return new SilenceCheck(Patience, outageAfter, _connector, _hsms, _state, _watch, scouts, Cancel).ExamineAsync(_silent);
+        var limit = patience ?? Patience;
+        var check = new SilenceCheck(limit, outageAfter, _connector, _hsms, _state, _watch, scouts, Cancel);
+        return check.ExamineAsync(_silent);
     }
 }
