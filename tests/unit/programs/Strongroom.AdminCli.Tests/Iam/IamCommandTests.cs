@@ -113,6 +113,21 @@ public sealed class IamCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task Trust_policy_shows_the_id_of_a_deleted_user()
+    {
+        var ofUser = Trust.Replace(":root", ":user/app", StringComparison.Ordinal);
+        await File.WriteAllTextAsync(_folder["trust"], ofUser, TestContext.Current.CancellationToken);
+        await RunAsync($"account create {Account}");
+        await RunAsync($"user create app {InAccount}");
+        await RunAsync($"role create job --trust-policy-file trust {InAccount}");
+        var id = Stored.Find(Account, "app").Id;
+
+        await RunAsync($"user delete app {InAccount}");
+
+        Assert.Contains(id, (string?)(await FindAsync("role"))["trust"], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Each_change_applies_to_the_named_account()
     {
         // With stored keys, nothing connects to the issuer.

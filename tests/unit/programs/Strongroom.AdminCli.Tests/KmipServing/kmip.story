@@ -25,6 +25,10 @@ ok the client db1 has the scope mysql
 2> --policy-file {POLICY}
 $ openssl x509 -in db1/client.crt -checkend 2500000 && ! openssl x509 -in db1/client.crt -checkend 2700000
 $ strongroom iam policy create kmip --user mysql --policy-file $POLICY
+$ strongroom kmip client create --user mysql
+ok the client mysql has the scope mysql
+$ strongroom kmip client revoke mysql
+ok the client mysql is revoked
 $ strongroom kmip client create db1 --user mysql --out elsewhere
 2> The KMIP client db1 already exists.
 [exit 1]

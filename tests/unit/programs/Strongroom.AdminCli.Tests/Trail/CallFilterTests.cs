@@ -127,6 +127,18 @@ public sealed class CallFilterTests
     }
 
     [Theory]
+    [InlineData(null, 1, "ann?")]
+    [InlineData(null, 3, "key?")]
+    [InlineData(null, 7, "bob?")]
+    [InlineData(200, 1, "bob? as ann?")]
+    public void Table_shows_no_control_characters_in_names(int? width, int column, string shown)
+    {
+        var call = Refused with { Caller = "ann\e", AssumedBy = "bob\e", Keys = [], NamedKey = "key\e" };
+
+        Assert.Equal(shown, CallTable.Of([call], [], width).Rows[0][column].Text);
+    }
+
+    [Theory]
     [InlineData("{\"eventTime\":")]
     [InlineData("null")]
     [InlineData("[1]")]

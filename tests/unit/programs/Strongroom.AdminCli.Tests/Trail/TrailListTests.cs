@@ -43,6 +43,24 @@ public sealed class TrailListTests : IDisposable
         Assert.Equal(0, printed.Code);
     }
 
+    // A damaged part can hide a change of the alias, whichever period is shown.
+    [Theory]
+    [InlineData("--since 2026-11-24T12:02:00Z", 1)]
+    [InlineData("--since 2026-12-01T00:00:00Z", 0)]
+    [InlineData("--until 2026-11-23T00:00:00Z", 0)]
+    [InlineData("--since 2026-12-01T00:00:00Z --kms-key alias/orders", 1)]
+    public async Task List_fails_only_when_a_damaged_part_can_hide_matching_calls(string options, int code)
+    {
+        var damaged = Path.Combine(new TrailFolders(new Layout(_folder.Path)).Own, "2026-11-24.0002.jsonl.gz");
+        await File.WriteAllTextAsync(damaged, "This text is not compressed.", TestContext.Current.CancellationToken);
+
+        var table = await Printed.RunAsync(_folder.Path, $"trail list {options}");
+        var json = await Printed.RunAsync(_folder.Path, $"trail list --json {options}");
+
+        Assert.Equal((code, code), (table.Code, json.Code));
+        Assert.Equal(code == 1, table.Errors.Contains("0002.jsonl.gz is damaged", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Gap_is_a_sentence_beside_a_table() =>
         Assert.Matches(@"\ACalls in .+ are missing: .+\n\z", (await Printed.RunAsync(_folder.Path, "trail list --lines 52")).Errors);

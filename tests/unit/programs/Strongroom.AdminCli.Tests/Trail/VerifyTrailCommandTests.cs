@@ -1,7 +1,11 @@
+using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Tests.CommandOptions;
+using Strongroom.AdminCli.Tests.Servers;
 using Strongroom.AdminCli.Tests.Terminal;
 using Strongroom.AdminCli.Trail;
 using Strongroom.Audit;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Trail;
 
 namespace Strongroom.AdminCli.Tests.Trail;
@@ -78,6 +82,36 @@ public sealed class VerifyTrailCommandTests
              "uncovered": [{"log": "b", "cause": "lost", "since": null, "until": null, "text": "Lost."}], "heads": []}
             """
         );
+    }
+
+    [Theory]
+    [InlineData("--keep-log-days 1", "expired")]
+    [InlineData("--keep-log-days 36500", "deleted")]
+    [InlineData("--keep-log-days 36500 --since 2020-01-02", "")]
+    public async Task Retention_and_period_decide_how_a_missing_start_is_reported(string options, string causes)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var folder = new TemporaryDirectory();
+        var layout = new Layout(folder.Path);
+        layout.Create();
+        await File.WriteAllTextAsync(layout.DeploymentFile, """{"format": 1, "clusters": [], "hsms": []}""", cancel);
+        await File.WriteAllTextAsync(folder["root.crt"], SmallCa.Pem, cancel);
+        var trail = Directory.CreateDirectory(new TrailFolders(layout).Own).FullName;
+        string[] lines =
+        [
+            $$"""{"continues":"{{new string('1', 64)}}"}""",
+            """{"eventTime":"2020-01-01T12:00:00.000Z","eventName":"Sign","requestID":"1"}""",
+        ];
+        await File.WriteAllLinesAsync(Path.Combine(trail, "2020-01-01.0001.jsonl"), lines, cancel);
+
+        foreach (var source in (string[])["", $"--folder {trail} --root root.crt"])
+        {
+            var printed = await Printed.RunAsync(folder.Path, $"trail verify --json {source} {options}");
+
+            var report = JsonNode.Parse(printed.Results)!;
+            Assert.Equal(causes, string.Join(' ', report["uncovered"]!.AsArray().Select(gap => $"{gap!["cause"]}")));
+            Assert.False((bool)report["anchored"]!);
+        }
     }
 
     private static Task<Printed> ReportAsync(string options, (string, TrailVerdict)[] logs, LogGap[] gaps) =>

@@ -54,6 +54,14 @@ strongroom iam user create traced
 $ until strongroom trail list --operation DeleteUser --failures --json
 CommandFailed
 ! iam user delete nobody-at-all
+$ strongroom iam access-key create --user traced --account $ACCOUNT --json
+"access_key_id": "{TRACED_KEY}", "secret_access_key": "{TRACED_SECRET}"
+$ until strongroom trail list --operation CreateAccessKey --lines 1 --json
+"accessKeyId":"$TRACED_KEY"
+! $TRACED_SECRET
+$ until strongroom trail list --operation CreateAccessKey --lines 1 --json
+"recipientAccountId":"$ACCOUNT"
+$ strongroom iam access-key delete $TRACED_KEY
 
 $ until strongroom trail verify --json
 "intact": true
