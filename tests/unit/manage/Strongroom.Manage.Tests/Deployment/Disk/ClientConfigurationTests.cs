@@ -1,3 +1,5 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clients;
@@ -121,6 +123,30 @@ public sealed class ClientConfigurationTests : EmptyDeployment
         ClientConfiguration.SetHsms(Layout, ClusterA, [new("127.0.0.2", 7)]);
 
         Assert.Equal("""[{"address":"127.0.0.2","port":7}]""", Stored()["hsms"]!.ToJsonString());
+    }
+
+    [Fact]
+    public void CertificateFor_returns_the_last_certificate_while_the_file_is_damaged()
+    {
+        using var authority = new TestAuthority("CA");
+        using var certificate = authority.IssueServer(IPAddress.Loopback);
+        using var key = certificate.GetECDsaPrivateKey()!;
+        var plain = Of(new string('a', 64), "127.0.0.9");
+        var entry = plain.Clusters[0] with
+        {
+            CaFile = Put("ca.crt", authority.Pem),
+            LearnedFile = null,
+            ClientCertPath = Put("own.crt", certificate.ExportCertificatePem()),
+            ClientKeyPath = Put("own.key", key.ExportPkcs8PrivateKeyPem()),
+        };
+        (plain with { Clusters = [entry] }).Write(Layout);
+        var first = ClientConfiguration.CertificateFor(Layout, ClusterA);
+
+        Put(ClientConfiguration.PathIn(Layout), "{");
+
+        Assert.Equal(certificate.Thumbprint, first?.TargetCertificate.Thumbprint);
+        Assert.Same(first, ClientConfiguration.CertificateFor(Layout, ClusterA));
+        Assert.Null(ClientConfiguration.CertificateFor(Layout, ClusterB));
     }
 
     private ClientConfiguration Of(string key, params string[] addresses) =>

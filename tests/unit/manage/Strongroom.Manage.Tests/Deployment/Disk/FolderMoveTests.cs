@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Files;
@@ -125,6 +126,19 @@ public sealed class FolderMoveTests : IDisposable
         new FolderMove(layout).Follow();
 
         Assert.All(files, file => Assert.Equal(file.Value, File.ReadAllText(Path.Combine(layout.Root, file.Key))));
+    }
+
+    [Fact]
+    public void Start_keeps_the_paths_while_a_supervisor_runs()
+    {
+        var layout = new Layout(_folder["new"]);
+        var files = Files(new(_folder["old"]), "store.db");
+        Write(layout, files);
+        using var supervisor = PidFile.TryTake(layout, TimeProvider.System);
+
+        new FolderMove(layout).FollowWithPrograms();
+
+        Assert.Equal(files["kms/kms.json"], File.ReadAllText(Path.Combine(layout.Root, "kms/kms.json")));
     }
 
     private static Dictionary<string, string> Files(Layout layout, string store)

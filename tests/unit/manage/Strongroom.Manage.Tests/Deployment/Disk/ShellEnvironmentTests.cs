@@ -104,6 +104,43 @@ public sealed class ShellEnvironmentTests
         Assert.False(File.Exists(folder["client/env"]));
     }
 
+    [Theory]
+    [InlineData("first", true)]
+    [InlineData("second", false)]
+    public void Only_the_same_deployment_keeps_the_variables_and_the_PATH_of_the_earlier_one(string next, bool areKept)
+    {
+        const string Names = """
+            STRONGROOM_PKCS11_MODULE STRONGROOM_PKCS11_CONFIG STRONGROOM_CLI_CONFIG STRONGROOM_TOKEN_LABEL
+            STRONGROOM_PIN CLOUDHSM_PIN CLOUDHSM_ROLE AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_REGION
+            AWS_DEFAULT_REGION AWS_IGNORE_CONFIGURED_ENDPOINT_URLS AWS_ENDPOINT_URL AWS_ENDPOINT_URL_STS
+            AWS_ENDPOINT_URL_CLOUDHSM_V2 AWS_ENDPOINT_URL_KMS AWS_CA_BUNDLE
+            """;
+        var names = Names.Split(' ', '\n');
+        using var folder = new TemporaryDirectory();
+        Write(folder["first"], "client/strongroom-pkcs11.json", "cluster-aaaaaaaaaaa");
+        foreach (var name in new[] { "first", "second" })
+        {
+            Write(folder[name], "env", string.Join('\n', ShellEnvironment.Begin(new Layout(folder[name]))) + "\n");
+        }
+
+        var authority = folder["first/client/endpoint-ca.crt"];
+        var script = $"""
+            unset STRONGROOM_DIR
+            PATH=/usr/bin:/bin
+            . {folder["first"]}/env
+            {string.Join(' ', names.Select(name => $"{name}={authority}"))}
+            . {folder[next]}/env
+            echo "$PATH" {string.Join(' ', names.Select(name => "$" + name))}
+            """;
+
+        using var shell = Process.Start(
+            new ProcessStartInfo("/bin/sh", ["-ec", script]) { RedirectStandardOutput = true }
+        )!;
+
+        var left = string.Concat(Enumerable.Repeat($" {authority}", areKept ? names.Length : 0));
+        Assert.Equal($"{folder[next]}/bin:/usr/bin:/bin{left}\n", shell.StandardOutput.ReadToEnd());
+    }
+
     private static void Write(string root, string file, string text)
     {
         var path = Path.Combine(root, file);

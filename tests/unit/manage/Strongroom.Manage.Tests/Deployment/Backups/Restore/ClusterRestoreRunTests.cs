@@ -264,6 +264,30 @@ public sealed class ClusterRestoreRunTests : IAsyncDisposable
         Assert.Equal(address, new EndpointFiles(_site.Layout).Read()!.Listens.Address);
     }
 
+    [Theory]
+    [InlineData(false, false, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public async Task KMS_servers_count_as_lost_except_in_a_drill_or_when_they_are_kept(
+        bool isDrill,
+        bool keepsServers,
+        bool areLost
+    )
+    {
+        var hsm = AddHsm();
+        var options = Plain with { WithoutRegionStore = isDrill, KeepsKmsServers = keepsServers };
+        _commands.Load = () =>
+        {
+            Directory.CreateDirectory(Path.Combine(_site.Layout.RestoredKms.Root, "kms"));
+            hsm.Enter(HsmState.Unaccepted);
+            return true;
+        };
+
+        await RunAsync(InputOf(options with { Address = TestHsm.RandomLoopback() }, form: 3));
+
+        Assert.Equal(areLost, new LostKmsServersFile(_site.Layout, _site.Cluster.Id).Exists);
+    }
+
     private ScriptedHsmSocket AddHsm(HsmState state = HsmState.Blank, string root = "file")
     {
         var hsm = _site.Add(state, root);

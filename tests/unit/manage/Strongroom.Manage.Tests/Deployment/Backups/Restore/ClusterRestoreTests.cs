@@ -2,6 +2,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Procedures;
@@ -157,12 +158,15 @@ public sealed class ClusterRestoreTests : IDisposable
         var procedure = new ClusterRestore(_site.Layout, input, new FailingCommands(), _site, _site.Clock).Procedure;
         await procedure.Steps[0].Run(Cancel);
         waiting.Reserve(Cluster, replacesKms: false);
+        var lostServers = new LostKmsServersFile(_site.Layout, Owner.ToDeployed().Id);
+        lostServers.Write(["kms-of-another-backup"]);
         Directory.CreateDirectory(Path.Combine(_site.Layout.RestoredKms.Root, "kms"));
         Assert.True(procedure.Pauses());
 
         await Assert.ThrowsAsync<RefusalException>(() => procedure.Steps.Single(step => step.Id == "create-hsm").Run(Cancel));
 
         Assert.Equal((false, false), (waiting.Exists, procedure.Pauses()));
+        Assert.False(lostServers.Exists);
     }
 
     private static async Task<bool> RunsAsync(Procedure procedure, string id) => !await procedure.Steps.Single(step => step.Id == id).IsDone!(Cancel);

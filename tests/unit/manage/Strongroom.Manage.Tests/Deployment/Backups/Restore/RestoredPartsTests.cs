@@ -269,6 +269,7 @@ public sealed class RestoredPartsTests : IDisposable
 
         var endpoint = new EndpointFiles(site.Layout).Read()!;
         Assert.Equal((chosen, true), (endpoint.Listens.Address, endpoint.IsOfDrill));
+        Assert.False(site.Says("has the identity from the backup"));
         Assert.True(File.Exists(Path.Combine(site.Layout.Root, "restored-settings")));
     }
 

@@ -105,6 +105,8 @@ public sealed class FormerRepositoriesTests : IDisposable
     [Theory]
     [InlineData("{")]
     [InlineData("{}")]
+    [InlineData("""{"backups":[]}""")]
+    [InlineData("""{"store":{"format":1,"store":"/backups"}}""")]
     public async Task Damaged_list_of_originals_is_reported(string text)
     {
         await _former.CopyToAsync(_present, Cancel);

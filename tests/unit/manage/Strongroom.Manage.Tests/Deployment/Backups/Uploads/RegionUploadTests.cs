@@ -1,4 +1,5 @@
 using System.Text;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Disk.Backups;
@@ -79,5 +80,16 @@ public sealed class RegionUploadTests : IDisposable
         await RegionUpload.PutAsync(_site.Layout, repository, RegionKey, backup, file, Cancel);
 
         Assert.Equal("3 shares of set s", Assert.Single(await ListedBackup.ListAsync(_site.Settings, Cancel)).OpensWith);
+    }
+
+    [Theory]
+    [InlineData(true, false, ".replaced")]
+    [InlineData(true, true, ".deleting")]
+    [InlineData(false, false, ".deleting")]
+    public void Only_a_ready_extra_backup_gets_the_short_notice(bool isExtra, bool isPending, string ending)
+    {
+        var state = isPending ? BackupState.PendingDeletion : BackupState.Ready;
+
+        Assert.Equal(ending, RegionUpload.NoticeOf(Entry('a') with { IsExtra = isExtra, State = state }));
     }
 }

@@ -199,5 +199,15 @@ public sealed class RegionFilesTests : EmptyDeployment
         Assert.Equal((Key, "backups"), (Regions.ReadKeyText("r"), string.Join(' ', Regions.ListUncopied("r"))));
     }
 
+    [Theory]
+    [InlineData("""{"format":1}""")]
+    [InlineData("""{"format":0,"store":"/backups"}""")]
+    public void Read_refuses_a_record_without_a_place_or_a_format(string text)
+    {
+        Put("regions/r/region.json", text);
+
+        Refused("is incomplete", () => Regions.Read("r"));
+    }
+
     private RegionRecord Folder(string name) => new(1, Directory.CreateDirectory(At(name)).FullName);
 }

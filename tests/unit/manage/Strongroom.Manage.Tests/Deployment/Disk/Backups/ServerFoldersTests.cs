@@ -1,4 +1,7 @@
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Backups;
 
@@ -16,6 +19,7 @@ public sealed class ServerFoldersTests : EmptyDeployment
         var aside = folders.MoveAside(folders.List(), new TestClock(Now));
 
         Assert.NotEqual(earlier, aside);
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(aside));
         Assert.Equal("endpoint kms kms-anchor", Names(aside));
         Assert.Empty(folders.List());
     }
@@ -48,5 +52,22 @@ public sealed class ServerFoldersTests : EmptyDeployment
         }
 
         Assert.Equal(isTooLarge, ServerFolders.IsTooLarge(At("copy")));
+    }
+
+    [Theory]
+    [InlineData(0, false, true)]
+    [InlineData(1, false, false)]
+    [InlineData(1, true, true)]
+    public void Local_records_count_as_a_setting_unless_the_KMS_has_them_all(int revision, bool waits, bool counts)
+    {
+        var change = QueuedChange.Of(RecordSet.Empty, [new("folder/name", [1])]);
+        var copy = LocalRecords.Empty with { Revision = revision };
+        new EndpointFiles(Layout).Records.Update(_ => waits ? copy with { Queue = [change] } : copy);
+        File.SetLastWriteTimeUtc(At("endpoint/records.sealed"), Now.UtcDateTime);
+
+        var dates = new ServerFolders(Layout).ReadDatesOfSettings().ToList();
+
+        Assert.Equal(counts, dates.Contains(Now.UtcDateTime));
+        Assert.Contains(File.GetLastWriteTimeUtc(At("endpoint/root.key")), dates);
     }
 }

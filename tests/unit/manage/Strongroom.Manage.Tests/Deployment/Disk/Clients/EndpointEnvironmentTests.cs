@@ -175,6 +175,39 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
         Assert.Equal("--endpoint-url own --debug --region=r --output json kms list-keys\n--profile kms s3 ls kms\n--endpoint-url all s3 ls\n", output);
     }
 
+    [Theory]
+    [InlineData("AWS_PROFILE", "https://127.0.0.1:7", false, true)]
+    [InlineData("AWS_DEFAULT_PROFILE", "https://127.0.0.1:7", false, true)]
+    [InlineData("AWS_ACCESS_KEY_ID", "https://127.0.0.1:7", false, false)]
+    [InlineData("AWS_ACCESS_KEY_ID", "https://KMS.test:7", false, false)]
+    [InlineData("AWS_ACCESS_KEY_ID", "https://other.test:7", false, true)]
+    [InlineData("AWS_ACCESS_KEY_ID", "https://kms.test:7", true, true)]
+    public void Shell_is_ignored_unless_it_has_a_key_for_this_endpoint(
+        string variable,
+        string url,
+        bool isDrill,
+        bool isIgnored
+    )
+    {
+        CreateEndpoint();
+        var files = new EndpointFiles(Layout);
+        files.Write(files.Read()! with { IsOfDrill = isDrill });
+        Dictionary<string, string?> shell = new() { [variable] = "other", ["AWS_ENDPOINT_URL"] = url };
+
+        var ignored = EndpointEnvironment.FindIgnoredCredentials(Layout, shell.GetValueOrDefault);
+
+        Assert.Equal(isIgnored ? variable : null, ignored);
+    }
+
+    [Fact]
+    public void Shell_is_used_when_the_administrator_has_no_key()
+    {
+        new EndpointFiles(Layout).Write(new(1, "127.0.0.1", 7, "xx-test-1", PlainHttp: true));
+
+        Assert.Null(EndpointEnvironment.FindIgnoredCredentials(Layout, _ => "other"));
+        Refused("has no access key", () => EndpointEnvironment.Variables(Layout));
+    }
+
     private (string Id, string Secret) CreateEndpoint()
     {
         new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback, 7, "xx-test-1", names: "kms.test");

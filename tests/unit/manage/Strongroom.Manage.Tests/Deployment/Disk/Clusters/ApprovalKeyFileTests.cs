@@ -52,4 +52,19 @@ public sealed class ApprovalKeyFileTests : EmptyDeployment
         Assert.Equal(plain.PublicKey.ToArray(), padded.PublicKey.ToArray());
         Refused("older format", () => ApprovalKeyFile.Open(Put("ssh", PemEncoding.WriteString("OPENSSH PRIVATE KEY", new byte[9]))));
     }
+
+    [Fact]
+    public void Open_accepts_an_RSA_key_in_PKCS1_only_without_encryption()
+    {
+        using var key = RSA.Create(2048);
+        var pem = key.ExportRSAPrivateKeyPem();
+        var headers = $"\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,{new string('0', 32)}\n";
+        var encrypted = Put("encrypted", pem.Insert(pem.IndexOf('\n', StringComparison.Ordinal), headers));
+
+        using var older = ApprovalKeyFile.Open(Put("older", pem));
+        using var plain = ApprovalKeyFile.Open(Put("plain", key.ExportPkcs8PrivateKeyPem()));
+
+        Assert.Equal(plain.PublicKey.ToArray(), older.PublicKey.ToArray());
+        Refused("older format", () => ApprovalKeyFile.Open(encrypted));
+    }
 }

@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Files;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Clusters;
 
@@ -57,5 +58,20 @@ public sealed class ClusterStoreTests : EmptyDeployment
 
         Refused("can't be read", () => _ = new ClusterStore(Layout, Deployed).Location);
         Assert.Null(ClusterStore.ClusterOf(Layout.Hsm(First.Id)));
+    }
+
+    [Fact]
+    public void Location_has_the_members_that_the_hsm_has_learned()
+    {
+        const string Rest = $"/{ClusterA}?ca=/a&cert=/b&key=/c";
+        Deploy(First);
+        Put(Layout.HsmSettings(First.Id), $$"""{"store":"etcd://127.0.0.2:1,127.0.0.3:1{{Rest}}"}""");
+        var members = new FollowedAddresses(["127.0.0.2:1", "127.0.0.3:1"], ["127.0.0.3:1", "127.0.0.4:1"], []);
+        members.Write(At($"hsms/{HsmA}/etcd-members.json"));
+
+        var store = new ClusterStore(Layout, Deployed);
+
+        Assert.Equal($"etcd://127.0.0.3:1,127.0.0.4:1{Rest}", store.Location);
+        Assert.StartsWith("etcd://127.0.0.2:1,", store.FollowedKmsLocation.Location, StringComparison.Ordinal);
     }
 }

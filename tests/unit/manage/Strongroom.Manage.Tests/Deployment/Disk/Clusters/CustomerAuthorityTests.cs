@@ -23,6 +23,7 @@ public sealed class CustomerAuthorityTests : EmptyDeployment
         Assert.Equal(("CN=cluster", "CN=first"), (certificate.Subject, certificate.Issuer));
         Assert.False(certificate.Extensions.OfType<X509BasicConstraintsExtension>().Single().CertificateAuthority);
         Assert.Equal(Now.AddYears(15), CertificateDates.OfChain(authority.CertificateFile));
+        Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(authority.CertificateFile));
         Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(authority.KeyFile));
         var both = Put("both.crt", Text(first) + Text(renewed));
         Assert.Equal(Now.AddYears(10), CertificateDates.OfChain(both));
@@ -56,5 +57,23 @@ public sealed class CustomerAuthorityTests : EmptyDeployment
         authority.ProtectKey();
         Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(authority.KeyFile));
         Refused("can't be opened", () => authority.SignCluster(request, [], Now));
+    }
+
+    [Fact]
+    public void Renew_works_with_an_RSA_CA_and_does_not_shorten_it()
+    {
+        using var key = RSA.Create(2048);
+        var request = new CertificateRequest("CN=own", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
+        using var own = request.CreateSelfSigned(Now, Now.AddYears(30));
+        using var cluster = new TestAuthority("cluster");
+        var authority = new CustomerAuthority(At("ca"));
+        Put(authority.CertificateFile, own.ExportCertificatePem());
+        Put(authority.KeyFile, key.ExportPkcs8PrivateKeyPem());
+
+        using var renewed = X509Certificate2.CreateFromPem(authority.Renew(cluster.Pem, [], Now));
+
+        Assert.Equal(("CN=cluster", "CN=own"), (renewed.Subject, renewed.Issuer));
+        Assert.Equal(own.ExportCertificatePem(), authority.ReadCertificate());
     }
 }

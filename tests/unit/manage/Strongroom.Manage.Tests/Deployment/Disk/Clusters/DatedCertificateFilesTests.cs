@@ -63,6 +63,30 @@ public sealed class DatedCertificateFilesTests : EmptyDeployment
         Assert.Equal([Row(CertificateKind.ClientTrust, owner, "/ca"), Row(CertificateKind.Client, owner, "/own")], Rows(Dated.OfClients()));
     }
 
+    [Fact]
+    public void Own_etcd_is_listed_with_the_certificate_that_expires_first()
+    {
+        using var later = new TestAuthority("later");
+        using var sooner = new TestAuthority("sooner", issuer: later);
+        Put($"clusters/{ClusterA}/etcd/ca.crt", later.Pem);
+        var first = Put($"clusters/{ClusterA}/etcd/hsms.crt", sooner.Pem);
+        Put($"clusters/{ClusterA}/etcd/one.crt", later.Pem);
+
+        var listed = Dated.OfEtcd(Deployed with { Etcd = [new("one", "127.0.0.5")] });
+
+        Assert.Equal(Row(CertificateKind.OwnEtcd, ClusterA, first), Assert.Single(Rows(listed)));
+    }
+
+    [Fact]
+    public void Certificate_from_the_manufacturer_has_its_own_kind()
+    {
+        var file = Put($"hsms/{HsmA}/manufacturer-hardware.crt");
+
+        var listed = Assert.Single(Rows(Dated.OfIdentity(First)));
+
+        Assert.Equal(Row(CertificateKind.HardwareManufacturer, HsmA, file), listed);
+    }
+
     private string[] Rows(IEnumerable<DatedCertificate> certificates) => [.. certificates.Select(one => Row(one.Kind, one.Of, one.Source))];
 
     private string Row(CertificateKind kind, string owner, string file) => $"{kind.Name} {owner} {At(file)}";

@@ -45,4 +45,17 @@ public sealed class KeyRuleFileTests : EmptyDeployment
     [InlineData("""{"accounts":{"*":{"except":["0x0000000000000001"]}}}""", "KMS key ids")]
     [InlineData("""{"clusters":{"*":{"except":["0x0000000000000001","0x1"]}}}""", "key references")]
     public void Read_names_the_mistake(string text, string cause) => Refused(cause, () => KeyRuleFile.Read(Put("rules.json", text)));
+
+    [Fact]
+    public void Rules_are_checked_before_they_are_shared_and_deleted_without_a_shared_value()
+    {
+        var shared = WholeFileSetting.All(Layout).Single(setting => setting.Name == "key-rules.json");
+        Put("key-rules.json", """{"format":2}""");
+        Refused("only format 1", () => shared.Read());
+
+        shared.Write(null);
+
+        Assert.False(Has("key-rules.json"));
+        Assert.Null(shared.Read());
+    }
 }

@@ -45,4 +45,21 @@ public sealed class HsmStateFoldersTests : EmptyDeployment
 
         Assert.Equal((true, false), (folders.Contains(First.Id), folders.Contains(Second.Id)));
     }
+
+    [Theory]
+    [InlineData(UnfinishedCommand.ClusterCreate, UnfinishedCommand.HsmCreate, "creating-cluster")]
+    [InlineData(UnfinishedCommand.HsmCreate, UnfinishedCommand.ClusterCreate, "joining-cluster")]
+    public void Each_command_has_its_own_mark(UnfinishedCommand command, UnfinishedCommand other, string name)
+    {
+        var folders = new HsmStateFolders(Layout);
+        HsmStateFolders.Mark(Directory.CreateDirectory(Layout.Hsm(First.Id)).FullName, command);
+        File.SetLastWriteTimeUtc(At($"hsms/{HsmA}/{name}"), Now.UtcDateTime);
+
+        folders.Unmark(First.Id, other);
+        Assert.Equal((true, false), (folders.IsMarked(First.Id, command), folders.IsMarked(First.Id, other)));
+        Assert.Equal(Now, folders.MarkedAt(First.Id, command));
+
+        folders.Unmark(First.Id, command);
+        Assert.False(folders.IsMarked(First.Id, command));
+    }
 }

@@ -3,6 +3,8 @@ using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Servers.XksServing;
+using Strongroom.Xks;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Processes;
 
@@ -37,11 +39,16 @@ public sealed class ServersFoldersTests : EmptyDeployment
         Put("kms-anchor", "anchor");
         Put("endpoint/env", "of the owner");
         Put("kms/trail/first", "call");
+        Put("env", """if [ -r "$STRONGROOM_DIR/endpoint/env" ]; then . "$STRONGROOM_DIR/endpoint/env"; fi""");
+        Put("customer/customerCA.crt", "certificate");
+        Put("customer/customerCA.key", "key");
 
         Folders.Prepare();
 
         Assert.Equal(("anchor", "of the owner", "call"), (Text("servers/kms-anchor"), Text("endpoint-env"), Text("trail/first")));
         Assert.False(Has("kms-anchor") || Has("endpoint/env"));
+        Assert.Contains("/endpoint-env", Text("env"), StringComparison.Ordinal);
+        Assert.Null(new EndpointFiles(Layout).ReadCustomerAuthority());
         Assert.Equal(["rwx", "rw", ""], Rights("endpoint", "trail/first", "endpoint-env"));
 
         // The owner's shell runs this file, and the servers can now write in that folder.
@@ -114,10 +121,10 @@ public sealed class ServersFoldersTests : EmptyDeployment
     }
 
     [Fact]
-    public void Prepare_lends_each_file_of_the_kms_when_other_settings_are_invalid()
+    public void Prepare_lends_each_file_of_the_kms_and_the_proxy_when_other_settings_are_invalid()
     {
         Guest.SkipWithoutAcls();
-        string[] files = [.. "abcdef".Select(name => Put($"customer/{name}"))];
+        string[] files = [.. "abcdefghi".Select(name => Put($"customer/{name}"))];
         Directory.CreateDirectory(At("kms"));
         var record = new KmsRecord(1, ClusterA, "server", ProxyAuthorities: files[0])
         {
@@ -128,6 +135,9 @@ public sealed class ServersFoldersTests : EmptyDeployment
             AttestationAuthorities = files[5],
         };
         new KmsFiles(Layout).Write(record);
+        Directory.CreateDirectory(At("xks"));
+        var proxy = new XksRecord(1, ClusterA, "127.0.0.1:1", files[6], files[7], "user", "password");
+        XksSetup.FileOf(Layout).Change(_ => proxy with { ClientAuthority = files[8] });
 
         new ServersFolders(Layout, Guest.Id, () => throw new RefusalException("invalid")).Prepare();
         Assert.All(files, file => Assert.NotEqual(file, Lent.Find(file)));
@@ -165,6 +175,21 @@ public sealed class ServersFoldersTests : EmptyDeployment
         Put(file);
 
         Assert.Equal(hasServers, ServersFolders.HasServers(Layout));
+    }
+
+    [Fact]
+    public void Members_of_a_foreign_etcd_stay_lent()
+    {
+        Directory.CreateDirectory(Layout.Servers);
+        Lent.Begin(() => []);
+        Deploy(First);
+        Put(Layout.HsmSettings(First.Id), $$"""{"store":"etcd://127.0.0.2:1/{{ClusterA}}?ca=/a&cert=/b&key=/c"}""");
+        var copy = Lent.Lend(Put($"hsms/{HsmA}/etcd-members.json", "{}"));
+        File.SetLastWriteTimeUtc(copy + ".source", DateTime.UtcNow.AddDays(-1));
+
+        Folders.EndLoans();
+
+        Assert.True(Has(copy));
     }
 
     private string[] Rights(params string[] paths) => Array.ConvertAll(paths, path => Guest.RightsOn(At(path)));

@@ -15,6 +15,7 @@ public sealed class ForwardingFilesTests : EmptyDeployment
             string.Join("; ", ForwardingFiles.ReadAll(Layout, First).Select(one => $"{one.Name} {one.Kind} {one.To} {one.Ca}"))
         );
         Assert.Equal("b", Assert.Single(ForwardingFiles.ReadReceivers(Layout, First)).Name);
+        Assert.Equal("b", Assert.Single(ForwardingFiles.ReadAll(Layout, First), one => one.Calls).Name);
     }
 
     [Fact]

@@ -136,4 +136,16 @@ public sealed class KmsFilesTests : EmptyDeployment
         Assert.False(Has(Server.Anchor));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Server.IdentityFile));
     }
+
+    [Fact]
+    public async Task TryStart_refuses_a_damaged_identity_although_the_first_one_opens_the_anchor()
+    {
+        Put(Server.Store);
+        Server.CreateUnenrolled(ClusterA);
+        await Server.RotateAsync(_ => Task.CompletedTask, Cancel);
+
+        Put(Server.IdentityFile, new string('x', 100));
+
+        Assert.Throws<RefusalException>(() => Server.TryStart(ClusterA));
+    }
 }

@@ -123,4 +123,41 @@ public sealed class CeremonyRootsTests : EmptyDeployment
         File.Delete(At("ceremony/manufacturer-root.key"));
         Assert.False(Roots.Exist);
     }
+
+    [Theory]
+    [InlineData("ceremony/owner-root.crt")]
+    [InlineData("ceremony/manufacturer-root.crt")]
+    public void RenewIfShort_extends_both_roots_when_one_has_less_than_eleven_years_left(string file)
+    {
+        var later = Now.AddYears(9).AddDays(1);
+        Roots.Create("Example", [], Now);
+        Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(At(file)));
+        var first = Text(file);
+        Roots.Renew([], Now.AddYears(5));
+        Put(file, first);
+
+        Roots.RenewIfShort([], later);
+
+        Assert.Equal(later.AddYears(20), CertificateDates.OfChain(At("ceremony/owner-root.crt")));
+        Assert.Equal(later.AddYears(20), CertificateDates.OfChain(At("ceremony/manufacturer-root.crt")));
+        Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(At(file)));
+    }
+
+    [Fact]
+    public void ReadPassphrase_asks_only_for_encrypted_roots_and_clears_a_wrong_passphrase()
+    {
+        Roots.Create("Example", [], Now);
+        Assert.Empty(Roots.ReadPassphrase(() => throw new InvalidOperationException("asked")));
+        using var key = ECDsa.Create();
+        key.ImportFromPem(Text("ceremony/manufacturer-root.key"));
+        var protection = new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 1000);
+        Put("ceremony/manufacturer-root.key", key.ExportEncryptedPkcs8PrivateKeyPem("right"u8, protection));
+        var right = "right"u8.ToArray();
+        var wrong = "wrong"u8.ToArray();
+
+        Refused("can't be opened", () => Roots.ReadPassphrase(() => [wrong]));
+
+        Assert.Equal(new byte[5], wrong);
+        Assert.Equal("right"u8.ToArray(), Roots.ReadPassphrase(() => [right]));
+    }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Setup;
@@ -83,5 +84,26 @@ public sealed class DevelopmentFolderTests : EmptyDeployment
         DevelopmentFolder.DeleteAbandoned(At("tmp"));
 
         Assert.Equal("strongroom-dev-chosen strongroom-dev-reused strongroom-dev-running", Names("tmp"));
+    }
+
+    [Fact]
+    public async Task Folder_of_a_killed_run_stays_while_a_process_names_it()
+    {
+        var folder = At("tmp/strongroom-dev-killed");
+        Put($"{folder}/development.lock");
+        Put($"{folder}/development.temporary");
+        var start = new ProcessStartInfo("/bin/sh", ["-c", "echo started; read -r line", folder])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        };
+        using var shell = Process.Start(start)!;
+        await shell.StandardOutput.ReadLineAsync(Cancel);
+
+        DevelopmentFolder.DeleteAbandoned(At("tmp"));
+        shell.StandardInput.Close();
+        await shell.WaitForExitAsync(Cancel);
+
+        Assert.True(Has(folder));
     }
 }

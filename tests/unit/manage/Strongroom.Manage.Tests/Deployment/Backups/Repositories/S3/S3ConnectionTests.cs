@@ -1,3 +1,7 @@
+using System.Net;
+using System.Net.Security;
+using Strongroom.Aws.Tls;
+using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Repositories.S3;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups.Repositories.S3;
@@ -30,5 +34,26 @@ public sealed class S3ConnectionTests
         using var read = await connection.Client.GetObjectAsync("bucket", "b", BackupSite.Cancel);
 
         Assert.Equal(["PUT /bucket/a id xx-east-2", "GET /bucket/b id xx-east-2"], requests);
+    }
+
+    [Fact]
+    public async Task Server_is_trusted_with_a_certificate_from_the_CA_in_the_settings()
+    {
+        using var authority = new TestAuthority("storage");
+        using var certificate = authority.IssueServer(IPAddress.Loopback);
+        var context = SslStreamCertificateContext.Create(certificate, null, offline: true);
+        var bucket = new TestBucket();
+        bucket.Objects["p/a"] = [1, 2];
+        await using var server = await ScriptedServer.StartAsync(bucket.AnswerAsync, new TlsServer(() => context));
+        var settings = new RegionRecord(RegionRecord.FormatWithKey, "s3://bucket/p")
+        {
+            S3Endpoint = $"https://127.0.0.1:{server.Url.Port}",
+            S3AccessKey = "id",
+            S3Secret = "secret",
+            S3Authorities = authority.Pem,
+        };
+        using var repository = new S3Repository(settings);
+
+        Assert.Equal(new byte[] { 1, 2 }, await repository.ReadSmallAsync("a", null, BackupSite.Cancel));
     }
 }
