@@ -140,6 +140,17 @@ public sealed class SigningRequestTests : IDisposable
     }
 
     [Fact]
+    public async Task Registration_is_refused_when_its_value_is_not_the_hash_of_its_challenge()
+    {
+        var registration = QuorumTokenFile.Unsigned(new byte[32], new byte[32]);
+        await QuorumTokenFile.WriteAsync(_folder["token"], registration, TestContext.Current.CancellationToken);
+
+        var refusal = Assert.Throws<InvalidDataException>(() => SigningRequest.Read(_folder["token"]));
+
+        Assert.Contains("was changed", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Login_with_a_value_of_another_size_is_refused()
     {
         await QuorumTokenFile.WriteAsync(_folder["token"], QuorumTokenFile.Unsigned(new byte[31]), TestContext.Current.CancellationToken);

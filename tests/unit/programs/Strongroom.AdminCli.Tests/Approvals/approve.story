@@ -64,6 +64,10 @@ $ strongroom user create dora --password-file $PASSWORD $ADMIN
 
 # Without a bundle beside the key, the command uses this machine's deployment.
 $ cp $SAFE/admin.key mine.key
+$ strongroom approve --key mine.key --as admin
+? no
+! has approved
+[exit 1]
 $ strongroom approve --key mine.key --as Admin --request $CODE
 code $CODE, approved by alice
 ok admin has approved request
@@ -71,6 +75,12 @@ ok admin has approved request
 ! is approved, and not used yet
 $ strongroom approve --key mine.key --as admin --bundle $SAFE/cluster.bundle
 (code $CODE) is approved, and not used yet.
+$ sed "/\"cluster_key\"/s/[0-9a-fA-F]\{64\}/$(printf %064d 0)/" $SAFE/cluster.bundle > stale.bundle
+$ grep -c '0\{64\}' stale.bundle
+1
+$ strongroom approve --key mine.key --as admin --bundle stale.bundle --update-from $SAFE/cluster.bundle
+$ grep '0\{64\}' stale.bundle
+[exit 1]
 $ strongroom user create dora --password-file $PASSWORD $ADMIN
 ok created the crypto-user dora
 

@@ -66,3 +66,16 @@ $ strongroom approve user.token --key $SAFE/alice.key --reject 1
 $ strongroom approve user.token --key $SAFE/alice.key --bundle $SAFE/cluster.bundle
 2> --bundle is for the requests in the cluster
 [exit 1]
+
+# After too few signatures, the command asks again.
+$ strongroom user delete fred --approval half.token $ADMIN &
+2> When half.token is signed, press Enter:
+$ strongroom approve half.token --key $SAFE/alice.key --yes
+operation delete the crypto-user fred
+$ wait
+<
+2> Nothing was changed: the input ended before the approvals were complete.
+[exit 1]
+$ strongroom user delete fred --approval half.token $ADMINS
+2> Several --as are only for admins who approve with their passwords.
+[exit 1]

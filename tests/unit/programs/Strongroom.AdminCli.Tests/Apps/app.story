@@ -95,8 +95,38 @@ $ strongroom connect second.bundle --dir client --client-cert missing.crt
 [exit 1]
 $ strongroom connect second.bundle --dir client --update-from public.bundle
 accepts web
+! keeps CAs
 $ . client/env && export STRONGROOM_DIR=$DEPLOYMENT
 $ login $STRONGROOM_PIN
+
+# A failed call with the access key is only a warning, because PKCS#11 works.
+$ sed 's/"secret_access_key": "/&wrong/' second.bundle > mistyped.bundle
+$ strongroom connect mistyped.bundle --dir mistyped
+accepts web
+2> but a call with the access key has failed
+! It accepts the access key.
+
+# --update-from repairs the bundle's file too.
+$ sed "/\"cluster_key\"/s/[0-9a-fA-F]\{64\}/$(printf %064d 0)/" public.bundle > stale.bundle
+$ grep -c '0\{64\}' stale.bundle
+1
+$ strongroom connect stale.bundle --dir repaired --update-from public.bundle
+ok $CLUSTER answers. Its HSMs:
+! accepts
+$ grep '0\{64\}' stale.bundle
+[exit 1]
+$ (echo && cat $SAFE/owner-root.crt) >> repaired/client/endpoint-ca.crt
+$ strongroom connect stale.bundle --dir repaired
+2> keeps CAs that the bundle lacks
+
+# A cluster with none of the bundle's HSMs may be a drill, so the client remembers the original endpoint.
+$ sed 's/:2223"/:9223"/; s|:2226"|:2226/original"|' public.bundle > original.bundle
+$ strongroom connect original.bundle --dir drill --address $HSM_ADDRESS
+AWS's clients will use https://$HSM_ADDRESS:2226.
+2> original.bundle is unchanged.
+$ grep -E '"(endpoint|former_hsms)":' drill/installed.json
+:2226/original"
+! former_hsms
 
 $ strongroom app revoke web $ADMINS
 ok deleted … $FIRST_KEY
@@ -158,6 +188,7 @@ $ strongroom app create night-job --out night-job.bundle
 night-job can use only the KMS
 $ strongroom app rotate batch --out batch-2.bundle
 batch can use only the KMS
+! have the former credentials
 $ strongroom app list --json
 "application": "batch", "crypto_user": false, "iam_user": true, "access_keys": 2
 $ strongroom connect batch.bundle --dir batch --address $ADDRESS
@@ -166,6 +197,20 @@ $ strongroom connect batch.bundle --dir batch --address $ADDRESS
 $ until strongroom connect batch.bundle --dir batch
 It accepts the access key.
 ! answers
+$ strongroom connect batch.bundle --dir batch --client-cert client.crt
+2> batch uses only the KMS
+[exit 1]
+$ sed 's/"secret_access_key": "/&wrong/' batch.bundle > mistyped-batch.bundle
+$ strongroom connect mistyped-batch.bundle --dir mistyped-batch
+2> env is written, but a call to
+[exit 1]
+
+# A rotation uses the application's own spelling, and names the file that `init` has written for it.
+$ touch $DEPLOYMENT/customer/batch.env
+$ strongroom app rotate Batch --out batch-3.bundle
+has the credentials of batch.
+2> batch.bundle beside it have the former credentials.
+$ rm $DEPLOYMENT/customer/batch.env
 
 # `user` changes only the password, and names the rest.
 $ strongroom user change-password shop --password-file $PASSWORD $ADMINS

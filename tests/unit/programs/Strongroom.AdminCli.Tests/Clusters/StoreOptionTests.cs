@@ -64,6 +64,20 @@ public sealed class StoreOptionTests
         Assert.Throws<RefusalException>(() => StoreOption.FindMachine(IdleFolder.Parse($"init --machine new {options}"), earlier));
     }
 
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("sqlite", "")]
+    [InlineData("etcd", "")]
+    [InlineData("mysql", "STRONGROOM_DEFAULT_STORE must be sqlite or etcd.")]
+    public void Variable_must_name_a_known_store(string store, string expected)
+    {
+        using var folder = new IdleFolder($"STRONGROOM_DEFAULT_STORE={store}");
+
+        var errors = IdleFolder.Parse("cluster create").Errors.Select(error => error.Message);
+
+        Assert.Equal(expected, errors.FirstOrDefault(""));
+    }
+
     [Fact]
     public void Options_to_resume_have_absolute_paths_and_concern_only_the_store()
     {

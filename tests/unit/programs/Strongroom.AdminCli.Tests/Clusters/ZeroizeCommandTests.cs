@@ -29,6 +29,23 @@ public sealed class ZeroizeCommandTests
     }
 
     [Fact]
+    public async Task Warning_names_the_other_hsms_that_lack_the_keys_of_the_kms()
+    {
+        await using var machine = new AnsweringMachine();
+        var hsm = machine.Add();
+        var other = machine.Add();
+        other.Report = other.Report with { Module = new() { LacksKmsKeys = true } };
+
+        // On a busy machine, the command does not wait for the answers.
+        var printed = await Waiting.ForAsync(
+            () => ScriptedHsmProgram.RunAsync(machine, $"hsm zeroize {hsm.Name} --yes"),
+            result => !result.Errors.Contains("It is not known", StringComparison.Ordinal)
+        );
+
+        Assert.Contains($"domain keys have not reached {other.Name}.", printed.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Only_the_named_hsm_is_zeroized_and_a_failure_is_reported()
     {
         await using var machine = new AnsweringMachine();

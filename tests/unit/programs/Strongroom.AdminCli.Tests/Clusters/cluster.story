@@ -32,6 +32,7 @@ $ strongroom cluster create --ceremony safe --cluster $CLUSTER --zone b
 [exit 1]
 
 # A run that is killed before it shows the code leaves its mark. The mark has no effect after the initialization.
+$ test ! -e a/hsms/$HSM/creating-cluster
 $ touch a/hsms/$HSM/creating-cluster
 $ strongroom ceremony create --out other-cas --no-passphrase
 $ strongroom cluster create --ceremony other-cas
@@ -90,6 +91,9 @@ $ strongroom cluster list --json --cluster $CLUSTER
 $ strongroom quorum show
 No admin has an approval key.
 $ strongroom user create app --password-file $PASSWORD $ADMIN
+$ strongroom user change-password app --password-file $PASSWORD --approval needless.token $ADMIN
+ok changed the password of the crypto-user app
+$ test ! -e needless.token
 $ generate-key app:password1 kept
 $ strongroom app create batch --kms-only --out batch.bundle
 2> has no KMS, so its applications need a crypto-user.
@@ -194,8 +198,9 @@ $ strongroom app show app $ADMIN
 kept app
 
 # With two clusters, an admin logs in to the one that --cluster names.
-$ strongroom cluster create --ceremony safe
-ok {SECOND} is created in
+$ strongroom cluster create --ceremony safe --json
+"cluster": "{SECOND}", "hsm": "hsm-…", "activation_code":
+! shown this once
 $ strongroom setting list $ADMIN
 2> There are several clusters
 [exit 1]

@@ -48,6 +48,14 @@ $ strongroom user change-password bob --as bob --as admin --as-role crypto-user
 $ strongroom user change-password bob --password-file $PASSWORD $ADMINS
 ! other credentials
 
+# An IAM user belongs to the crypto-user with the same name, but not to an auditor.
+$ strongroom iam user create bob
+$ strongroom iam access-key create --user bob --json
+"access_key_id": "{KEY_OF_BOB}"
+$ strongroom iam user create eve
+$ strongroom iam access-key create --user eve --json
+"access_key_id": "{KEY_OF_EVE}"
+
 $ generate-key bob:password1 key-of-bob
 $ strongroom user delete bob $ADMINS
 2> The HSM refused
@@ -58,14 +66,20 @@ $ strongroom user delete eve --role auditor --new-owner heir $ADMINS
 $ generate-key heir:password1 key-of-bob
 $ strongroom user delete bob --new-owner heir $ADMINS
 2> heir can use objects with the same label or id as these
+2> The application bob has other credentials, which still work: the access key $KEY_OF_BOB
 ok deleted the crypto-user bob; heir has got 1 key or other object
 $ strongroom app show heir $ADMIN
 key-of-bob heir 0
 $ strongroom user change-password eve --role auditor --password-file $PASSWORD $ADMINS
 ok changed the password of the auditor eve
+! other credentials
 $ strongroom user delete eve --role auditor $ADMINS
 ok deleted the auditor eve
 ! other credentials
 $ strongroom user list
 ! bob
 ! eve
+$ strongroom iam access-key delete $KEY_OF_BOB
+$ strongroom iam access-key delete $KEY_OF_EVE
+$ strongroom iam user delete bob
+$ strongroom iam user delete eve

@@ -143,6 +143,10 @@ public sealed class BundleTests : IDisposable
 
         Assert.Equal($"{site.EndPoint} 127.0.0.9:2224", string.Join(' ', bundle.Hsms));
         Assert.Equal("https://kms.example.com:2226 xx-test-1 of the endpoint", $"{bundle.Endpoint} {bundle.Region} {bundle.EndpointCa}");
+
+        // The names of a drill lead to production.
+        files.Write(files.Read()! with { IsOfDrill = true });
+        Assert.Equal("https://127.0.0.2:2226", (await Bundle.OfAsync(site.Layout, site.Cluster, cancel)).Endpoint);
     }
 
     [Fact]

@@ -82,6 +82,8 @@ public sealed class RenewalRequestTests : IDisposable
         Assert.Equal(ClusterTrust.KeySha256(Parse(present[1])), ClusterTrust.KeySha256(Parse((string)identity[0]!)));
         Assert.Null(arguments["cluster"] ?? arguments["customer_ca"] ?? arguments["replaces"]);
         Assert.Equal((true, false), (request.IsFor(arguments), (request with { WithCluster = true }).IsFor(arguments)));
+        Assert.True((request with { Hsms = [hsms[1]] }).IsFor(arguments));
+        Assert.False((request with { Hsms = [hsms[1], "hsm-ccccccccccc"] }).IsFor(arguments));
     }
 
     [Fact]
@@ -117,6 +119,17 @@ public sealed class RenewalRequestTests : IDisposable
 
         Assert.Equal(("hsm-aaaaaaaaaaa hsm-bbbbbbbbbbb", withCluster), (string.Join(' ', found.Hsms), found.WithCluster));
         Assert.Null(RenewalRequest.Find(new(1, "id", 0, text + "\ndelete bob", "", "", "", 1, false)));
+    }
+
+    [Fact]
+    public void Request_has_at_most_six_sorted_hsms_and_a_limited_question()
+    {
+        var requests = RenewalRequest.ForGroups("gfedcba".Select(letter => $"{letter}"), withCluster: true);
+        var large = PemEncoding.WriteString("CERTIFICATE", RandomNumberGenerator.GetBytes(3100));
+
+        Assert.Equal("abcdef g", string.Join(' ', requests.Select(request => string.Concat(request.Hsms))));
+        Assert.True(requests[0].WithCluster);
+        Assert.Contains("too large", Assert.Throws<RefusalException>(() => RenewalRequest.QuestionOf([large])).Message);
     }
 
     private static X509Certificate2 Parse(string pem) => X509Certificate2.CreateFromPem(pem);

@@ -187,5 +187,10 @@ public sealed class ClusterControlTests
 
         Assert.Equal(1UL, (await clusters.AcceptStoreAsync(hsm.Deployed, [], Cancel)).Epoch);
         Assert.Equal(2UL, (await clusters.AcceptStoreAsync(hsm.Deployed, [], Cancel, waivesFipsProvider: true)).Epoch);
+
+        WireAdminWord[] admins = [new("alice", default, default), new("bob", default, default)];
+        hsm.On((AcceptStoreAndWaiveRequest asked) => new AcceptStoreAndWaiveReply((ulong)asked.Words.Length, 0, 0));
+        var waived = await clusters.AcceptStoreAsync(hsm.Deployed, admins, Cancel, waivesFipsProvider: true);
+        Assert.Equal(2UL, waived.Epoch);
     }
 }

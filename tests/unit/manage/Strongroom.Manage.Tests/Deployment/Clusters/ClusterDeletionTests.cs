@@ -4,6 +4,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Deleting;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Hsms;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters;
 
@@ -72,6 +73,43 @@ public sealed class ClusterDeletionTests : IDisposable
         await new ClusterDeletion(Layout).RunAsync(Deleted, CancellationToken.None);
 
         Assert.Equal("key", File.ReadAllText(Path.Combine(Layout.BackupKeys, $"{hsm}.root.key")));
+    }
+
+    [Fact]
+    public async Task Deletion_removes_the_store_the_procedures_the_drafts_and_the_client_files()
+    {
+        Make(Deleted, "/");
+        Make(Other, "/");
+        var journal = new Journal(Layout);
+        foreach (var cluster in new[] { Deleted.Cluster, Other.Cluster })
+        {
+            journal.Change("hsm create", cluster, _ => new("hsm create", cluster, [], "a step"));
+        }
+
+        var draft = new HsmStateFolders(Layout).CreateDraft(HsmId.New());
+        new ClientConfiguration([new(Deleted.Cluster, "hsm1", "ca.crt", "", [])], new("log", "info")).Write(Layout);
+
+        await new ClusterDeletion(Layout).RunAsync(Deleted, CancellationToken.None);
+
+        Assert.False(Directory.Exists(Layout.Cluster(Deleted.Id)));
+        Assert.True(Directory.Exists(Layout.Cluster(Other.Id)));
+        Assert.False(Directory.Exists(draft));
+        Assert.Equal(Other.Cluster, Assert.Single(journal.Read()).Cluster);
+        Assert.False(File.Exists(ClientConfiguration.PathIn(Layout)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Audit_log_is_kept_only_when_the_cluster_can_continue_elsewhere(bool isInEtcd)
+    {
+        var etcd = $"etcd://127.0.0.1:2379/{Deleted.Cluster}?ca=/ca&cert=/crt&key=/key";
+        var hsm = Make(Deleted, isInEtcd ? etcd : Layout.Store(Deleted.Id));
+        Directory.CreateDirectory(Path.Combine(Layout.Hsm(hsm), "audit"));
+
+        await new ClusterDeletion(Layout).RunAsync(Deleted, CancellationToken.None);
+
+        Assert.Equal(isInEtcd, Directory.Exists(Layout.LostAudit(hsm)));
     }
 
     public void Dispose() => _folder.Dispose();

@@ -1,7 +1,11 @@
 using System.Net;
+using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters;
 
@@ -86,6 +90,41 @@ public sealed class HsmAddressesTests : IDisposable
             Assert.Throws<RefusalException>(() => new HsmAddresses(Layout).Set(Hsm(First, "127.0.0.1"), IPAddress.Parse("127.0.0.2"))).Message,
             StringComparison.Ordinal
         );
+    }
+
+    [Fact]
+    public void Set_withdraws_a_new_address_before_the_HSM_uses_it()
+    {
+        var id = HsmId.Parse(First);
+        Directory.CreateDirectory(Layout.Hsm(id));
+        File.WriteAllText(Layout.HsmSettings(id), """{"address": "127.0.0.9"}""");
+
+        new HsmAddresses(Layout).Set(Hsm(First, "127.0.0.1"), IPAddress.Loopback);
+
+        Assert.Equal("127.0.0.1", HsmSettings.ReadAddress(Layout, id));
+    }
+
+    [Fact]
+    public async Task Loop_records_the_address_that_an_HSM_reports_and_skips_a_stopped_HSM()
+    {
+        await using var machine = new ScriptedHsms();
+        var stopped = machine.Add();
+        var moved = machine.Add();
+        stopped.Stop();
+        var reply = new DescribeHsmReply(moved.Name, Cluster, 0, "", "file", "127.0.0.5:2223", 0, 0, 0, []);
+        moved.On((DescribeHsmRequest _) => reply);
+        HsmSettings.WriteAddress(machine.Layout, stopped.Deployed.Id, IPAddress.Parse("127.0.0.6"));
+        HsmSettings.WriteAddress(machine.Layout, moved.Deployed.Id, IPAddress.Parse("127.0.0.7"));
+        using var stop = new CancellationTokenSource();
+
+        var following = new HsmAddresses(machine.Layout).RunAsync(NullLogger.Instance, stop.Token);
+        await Waiting.UntilAsync(() => following.IsCompleted || Addresses() != "127.0.0.1 127.0.0.1");
+        await stop.CancelAsync();
+        await following;
+
+        Assert.Equal("127.0.0.1 127.0.0.5", Addresses());
+
+        string Addresses() => string.Join(' ', DeploymentFile.Read(machine.Layout).Hsms.Select(hsm => hsm.Address));
     }
 
     public void Dispose() => _folder.Dispose();

@@ -1,4 +1,5 @@
 using System.Net;
+using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Manage.Tests.Deployment.Clusters;
@@ -28,6 +29,23 @@ public sealed class BundleConnectionTests(TestHsm hsm)
         Assert.Equal(hsm.KeySha256, present.ClusterKey, ignoreCase: true);
         Assert.Null(present.NextClusterKey);
         Assert.Equal(1, uses);
+    }
+
+    [Theory]
+    [InlineData(true, "Name a valid certificate with --client-cert")]
+    [InlineData(false, "If the bundle is stale")]
+    public async Task Refused_handshake_names_the_next_step(bool hasClusterKey, string remedy)
+    {
+        await using var port = new MtlsRefuser();
+        var key = hasClusterKey ? ClusterTrust.KeySha256(MtlsRefuser.Context.TargetCertificate) : OtherKey;
+        var bundle = new Bundle(1, MachineFolder.ClusterName, key, "CA", [$"{port.EndPoint}"]);
+        var connection = new BundleConnection(null, null, null);
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
+            connection.UseAsync(bundle, _ => Task.CompletedTask, TestContext.Current.CancellationToken)
+        );
+
+        Assert.StartsWith(remedy, refusal.Remedy);
     }
 
     [Fact]

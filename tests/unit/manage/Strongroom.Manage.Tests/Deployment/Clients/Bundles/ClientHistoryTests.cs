@@ -89,6 +89,19 @@ public sealed class ClientHistoryTests : IDisposable
         Assert.Null(ClientHistory.Record(third, Second, Installed, mayBeDrill: true).FormerHsms);
     }
 
+    [Fact]
+    public void Record_keeps_the_values_of_both_the_installed_and_the_given_bundle()
+    {
+        var third = Second with { ClusterKey = Key('c') };
+
+        var updated = ClientHistory.Record(third, First, Second, mayBeDrill: false);
+        var ofNewClient = ClientHistory.Record(third, First, null, mayBeDrill: false);
+
+        Assert.Equal([Key('b'), Key('a')], updated.FormerClusterKeys!);
+        Assert.Equal(Key('a'), Assert.Single(ofNewClient.FormerClusterKeys!));
+        Assert.Equal("192.0.2.1:2223", Assert.Single(ofNewClient.FormerHsms!));
+    }
+
     private static string Key(char digit) => new(digit, 64);
 
     private ClusterFacts Learn(char key, char? next)

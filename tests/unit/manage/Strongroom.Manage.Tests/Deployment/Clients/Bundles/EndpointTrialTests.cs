@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Security;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clients.Bundles;
@@ -55,11 +57,45 @@ public sealed class EndpointTrialTests
         Assert.Null(await trial);
     }
 
-    private Task<string?> RunAsync(ScriptedServer server, bool isRepair)
+    [Theory]
+    [InlineData(true, "127.0.0.1", "accepted")]
+    [InlineData(true, "127.0.0.2", "its certificate does not have this name")]
+    [InlineData(false, "127.0.0.1", "is not from the bundle's CA. Nothing was changed.")]
+    public async Task Run_checks_the_CA_and_the_name_of_the_certificate(bool isTrusted, string name, string expected)
+    {
+        using var authority = new TestAuthority("endpoint");
+        using var other = new TestAuthority("other");
+        using var certificate = authority.IssueServer(IPAddress.Parse(name));
+        var chain = SslStreamCertificateContext.Create(certificate, null, offline: true);
+        await using var server = await ScriptedServer.StartAsync(
+            context => context.Response.WriteAsync(Accepted, context.RequestAborted),
+            new(() => chain)
+        );
+
+        // A busy machine can miss the time limit.
+        var outcome = await Waiting.ForAsync(TryAsync, text => !text.StartsWith("no answer", StringComparison.Ordinal));
+
+        Assert.EndsWith(expected, outcome, StringComparison.Ordinal);
+
+        async Task<string> TryAsync()
+        {
+            try
+            {
+                return await RunAsync(server, isRepair: false, isTrusted ? authority.Pem : other.Pem) ?? "accepted";
+            }
+            catch (RefusalException refusal)
+            {
+                return refusal.Message;
+            }
+        }
+    }
+
+    private Task<string?> RunAsync(ScriptedServer server, bool isRepair, string? authority = null)
     {
         var bundle = new Bundle(1, "cluster-aaaaaaaaaaa", "", "", [])
         {
-            Endpoint = server.Url.ToString(),
+            Endpoint = authority is null ? server.Url.ToString() : $"https://{server.Url.Authority}",
+            EndpointCa = authority,
             Region = "xx-central-1",
             AccessKeyId = "AKIAEXAMPLE",
             SecretAccessKey = "secret",

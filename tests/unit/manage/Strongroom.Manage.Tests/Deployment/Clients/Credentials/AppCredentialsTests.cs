@@ -294,6 +294,31 @@ public sealed class AppCredentialsTests : ApplicationSite
         }
     }
 
+    [Fact]
+    public async Task Rotation_updates_the_policy_of_an_earlier_release()
+    {
+        const string Kem = ", \"kms:Encapsulate\", \"kms:Decapsulate\"";
+        Kms.Create();
+        Kms.AddUser("shop");
+        var present = Assert.Single(Kms.Find("shop")!.Policies);
+        Kms.SetPolicy("shop", present with { Document = present.Document.Replace(Kem, "", StringComparison.Ordinal) });
+
+        await KmsOnly.RotateAsync("shop", Out, Hour, Cancel);
+
+        Assert.Contains(Kem, Assert.Single(Kms.Find("shop")!.Policies).Document);
+    }
+
+    [Fact]
+    public async Task Create_adds_no_IAM_user_when_another_command_has_written_the_file()
+    {
+        Kms.Create();
+        await File.WriteAllTextAsync(Out, "", Cancel);
+
+        await Assert.ThrowsAsync<RefusalException>(() => KmsOnly.CreateAsync("shop", Out, Cancel));
+
+        Assert.Null(Kms.Find("shop"));
+    }
+
     private void AddShop()
     {
         Kms.Create();

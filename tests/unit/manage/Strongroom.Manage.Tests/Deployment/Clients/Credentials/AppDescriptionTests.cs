@@ -1,7 +1,10 @@
+using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clients.Credentials;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Wire;
+using Role = Strongroom.Wire.Role;
 
 namespace Strongroom.Manage.Tests.Deployment.Clients.Credentials;
 
@@ -73,6 +76,26 @@ public sealed class AppDescriptionTests : ApplicationSite
 
         Assert.Equal(DateTimeOffset.FromUnixTimeSeconds(100), Description.OfIamUser(user, Kms.Records)[0].Ends);
         Assert.Equal(certificates, AppDescription.OfClients(Kms.Clients[user.Id]).ToArray());
+    }
+
+    [Fact]
+    public void Access_key_and_Vault_token_show_their_own_last_use()
+    {
+        Kms.Create();
+        Kms.AddUserWithEverything("shop");
+        var clock = new TestClock();
+        var began = clock.Now;
+        using (var uses = new AccessKeyUses(new EndpointFiles(Site.Layout).Folder, clock))
+        {
+            uses.Note(ScriptedKms.IdOf("shop"), "kms", "xx-central-1");
+            clock.Advance(TimeSpan.FromSeconds(10));
+            uses.Note(Assert.Single(Kms.Records.All(VaultToken.Kind)).UseId, "vault", "xx-central-1");
+        }
+
+        var credentials = Description.OfIamUser(Kms.Find("shop")!, Kms.Records);
+
+        Assert.Equal(began, credentials[0].LastUsed);
+        Assert.Equal(began.AddSeconds(10), credentials[1].LastUsed);
     }
 
     [Theory]

@@ -70,6 +70,9 @@ internal sealed class ScriptedKms : IAsyncDisposable
 
     public void AddUser(string name) => ChangeIdentities(record => ApplicationPolicy.WithUser(record, name, Created));
 
+    public void SetPolicy(string name, UserPolicy policy) =>
+        ChangeIdentities(record => record.WithPolicy(ApplicationPolicy.FindUser(record, name)!, policy));
+
     public void DeleteUser(string name) => ChangeIdentities(record => record with { Users = Array.FindAll(record.Users, user => user.Name != name) });
 
     public void AddKey(string name, string key, bool isDisabled = false) =>

@@ -66,6 +66,34 @@ public sealed class AdminApprovalsTests : IAsyncDisposable
         );
     }
 
+    [Theory]
+    [InlineData(ApprovedOperation.WithdrawKmsServer, "West", null, null)]
+    [InlineData(ApprovedOperation.WithdrawKmsServer, "East", null, "There is no KMS server East.")]
+    [InlineData(ApprovedOperation.WithdrawKeyPartner, "East", null, null)]
+    [InlineData(ApprovedOperation.WithdrawKeyPartner, "West", null, "There is no partner West.")]
+    [InlineData(ApprovedOperation.CreateUser, "alice", Role.CryptoUser, null)]
+    [InlineData(ApprovedOperation.CreateUser, "Bob", Role.CryptoUser, "The crypto-user bob already exists.")]
+    [InlineData(ApprovedOperation.DeleteUser, "alice", Role.CryptoUser, "There is no crypto-user alice.")]
+    [InlineData(ApprovedOperation.ChangePassword, "Bob, and remove the approval key", Role.CryptoUser, null)]
+    [InlineData(ApprovedOperation.DeleteKeyOwner, "bob Carl", Role.CryptoUser, null)]
+    [InlineData(ApprovedOperation.DeleteKeyOwner, "bob alice", Role.CryptoUser, "There is no crypto-user alice.")]
+    [InlineData(ApprovedOperation.DeleteKeyOwner, "dora carl", Role.CryptoUser, "There is no crypto-user dora.")]
+    public async Task Wrong_target_is_refused(ApprovedOperation operation, string target, Role? role, string? refusal)
+    {
+        _site.AddUser("alice", Role.Admin);
+        _site.AddUser("bob");
+        _site.AddUser("carl");
+        var key = new byte[32];
+        _site.Hsm.On((ListKmsServersRequest _) => new ListKmsServersReply([new("West", key)]));
+        _site.Hsm.On((ListKeyPartnersRequest _) => new ListKeyPartnersReply(key, [new("East", key)]));
+        var approvals = new AdminApprovals(_site.Admin, QuorumService.User);
+        var change = new ApprovedChange(operation, target, role);
+
+        var failure = await Record.ExceptionAsync(() => approvals.CheckTargetAsync(change, Cancel));
+
+        Assert.Equal(refusal, failure?.Message);
+    }
+
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
     private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);

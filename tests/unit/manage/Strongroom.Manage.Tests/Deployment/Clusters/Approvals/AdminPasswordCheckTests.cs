@@ -48,5 +48,25 @@ public sealed class AdminPasswordCheckTests : IAsyncDisposable
         Assert.Contains("it does not answer", _hsms.Printed);
     }
 
+    [Fact]
+    public async Task Serving_hsm_gets_the_named_admins_and_an_acceptance_gets_its_copy()
+    {
+        await Check.BeforeChangeAsync(_hsms.Cluster, Admins, Cancel); // There is no HSM to ask yet.
+        _hsms.Add().Enter(HsmState.Sealed);
+        var serving = _hsms.Add();
+        var sent = new List<string>();
+        serving.On<CheckAdminsRequest, CheckAdminsReply>(request =>
+        {
+            sent.Add($"{string.Join(',', request.Words.Select(word => word.User))}:{request.Copy}");
+            return new();
+        });
+
+        await Check.BeforeChangeAsync(_hsms.Cluster, [.. PendingRequests.Credentials, .. Admins], Cancel);
+        await Check.BeforeAcceptanceAsync(serving.Deployed, Admins, "/copy.db", Cancel);
+
+        Assert.Equal("alice: alice:/copy.db", string.Join(' ', sent));
+        Assert.Empty(_hsms.Folder.Reports);
+    }
+
     public ValueTask DisposeAsync() => _hsms.DisposeAsync();
 }

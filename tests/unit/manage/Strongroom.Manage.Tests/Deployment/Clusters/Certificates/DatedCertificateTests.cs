@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Clusters.Certificates;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters.Certificates;
@@ -22,6 +23,19 @@ public sealed class DatedCertificateTests
         Assert.Equal($"The cluster certificate of c {summary}.", dated.Summarize(Now));
         Assert.StartsWith($"c: the cluster certificate {description}", dated.Describe(Now));
         Assert.Contains(isInvalid ? "cluster certificate request --dir" : "certificate renew --dir", dated.Renewal(machine.Layout, Now));
+    }
+
+    [Fact]
+    public void Chain_has_both_dates_of_its_file()
+    {
+        using var folder = new TemporaryDirectory();
+        File.WriteAllText(folder["chain.crt"], ScriptedServingHsm.Authority);
+        using var certificate = X509Certificate2.CreateFromPem(ScriptedServingHsm.Authority);
+
+        var dated = DatedCertificate.OfChain(CertificateKind.Cluster, "c", folder["chain.crt"]);
+
+        Assert.Equal(new DateTimeOffset(certificate.NotBefore), dated.Begins);
+        Assert.Equal(new DateTimeOffset(certificate.NotAfter), dated.Expires);
     }
 
     [Fact]
