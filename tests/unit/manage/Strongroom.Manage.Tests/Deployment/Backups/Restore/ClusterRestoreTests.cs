@@ -2,6 +2,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Procedures;
@@ -29,6 +30,20 @@ public sealed class ClusterRestoreTests : IDisposable
 
         Assert.Equal(hasBegun, ClusterRestore.HasBegun(_site.Layout));
         Assert.Equal(machine, ClusterRestore.FindEarlierMachine(_site.Layout));
+    }
+
+    [Fact]
+    public void Drill_is_recognized_when_it_was_killed_before_it_wrote_the_deployment_file()
+    {
+        var layout = _site.Layout;
+        Directory.CreateDirectory(layout.Root);
+        var drill = new JournalEntry(LoadedBackup.Command, Cluster, ["--without-region-store"], "create the HSM");
+        new Journal(layout).Change(LoadedBackup.Command, Cluster, _ => drill);
+
+        Assert.False(DeploymentFile.Exists(layout));
+        Assert.True(ClusterRestore.HasBegun(layout));
+        Assert.True(ClusterRestore.BeganAsDrill(layout, Cluster));
+        Assert.False(ClusterRestore.BeganAsDrill(layout, OtherCluster));
     }
 
     [Theory]
@@ -143,12 +158,15 @@ public sealed class ClusterRestoreTests : IDisposable
         var procedure = new ClusterRestore(_site.Layout, input, new FailingCommands(), _site, _site.Clock).Procedure;
         await procedure.Steps[0].Run(Cancel);
         waiting.Reserve(Cluster, replacesKms: false);
+        var lostServers = new LostKmsServersFile(_site.Layout, Owner.ToDeployed().Id);
+        lostServers.Write(["kms-of-another-backup"]);
         Directory.CreateDirectory(Path.Combine(_site.Layout.RestoredKms.Root, "kms"));
         Assert.True(procedure.Pauses());
 
         await Assert.ThrowsAsync<RefusalException>(() => procedure.Steps.Single(step => step.Id == "create-hsm").Run(Cancel));
 
         Assert.Equal((false, false), (waiting.Exists, procedure.Pauses()));
+        Assert.False(lostServers.Exists);
     }
 
     private static async Task<bool> RunsAsync(Procedure procedure, string id) => !await procedure.Steps.Single(step => step.Id == id).IsDone!(Cancel);
