@@ -105,11 +105,7 @@ internal static class HealthCommand
         settings.Where(setting => setting.Name == name).Select(setting => setting.Value).FirstOrDefault();
 
     // Asks without a login. Returns an empty list if the HSM refuses or does not answer.
-    private static async Task<T[]> TryListAsync<T>(
-        ClusterLink cluster,
-        HostAndPort hsm,
-        Func<HsmClient, Task<IReadOnlyList<T>>> list
-    )
+    private static async Task<T[]> TryListAsync<T>(ClusterLink cluster, HostAndPort hsm, Func<HsmClient, Task<IReadOnlyList<T>>> list)
     {
         await using var client = cluster.Single(hsm, EveryHsm.Within);
         try

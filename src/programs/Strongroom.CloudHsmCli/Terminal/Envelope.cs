@@ -16,8 +16,7 @@ internal static class Envelope
     private static readonly JsonWriterOptions Pretty = new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Runs a command and prints its answer, or why it has failed.</summary>
-    public static Task<int> RunAsync(Call call, Func<Call, Task<JsonNode>> command) =>
-        StreamAsync(call, async _ =>
+    public static Task<int> RunAsync(Call call, Func<Call, Task<JsonNode>> command) => StreamAsync(call, async _ =>
         {
             var data = await command(call);
             Print(call.Shell, call.Get(CommonOptions.Output) == CommonOptions.Table, Status(call), data);

@@ -99,8 +99,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private bool IsTrial => _options.WithoutRegionStore || _options.WithoutKms;
 
     /// <summary>Whether DIR has an unfinished restore. Its journal exists before strongroom.json does.</summary>
-    public static bool HasBegun(Layout layout) =>
-        new Journal(layout).Read().Any(entry => entry.Command == LoadedBackup.Command);
+    public static bool HasBegun(Layout layout) => new Journal(layout).Read().Any(entry => entry.Command == LoadedBackup.Command);
 
     /// <summary>Whether an unfinished restore of this cluster began as a drill.</summary>
     public static bool BeganAsDrill(Layout layout, string cluster)

@@ -29,8 +29,7 @@ public sealed class DevelopmentFolder : IDisposable
         Layout = layout;
         _isTemporary = isTemporary;
         var file = Path.Combine(Directory.CreateDirectory(layout.Root, PrivateFile.OwnerOnlyDirectory).FullName, LockName);
-        _lock =
-            ChangeLock.TryOpenExclusively(file)
+        _lock = ChangeLock.TryOpenExclusively(file)
             ?? throw new RefusalException($"Another `strongroom dev` runs in {layout.Root}.", "Stop it, or choose another --dir.");
     }
 

@@ -102,9 +102,7 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         if (groups.Length > 1 && !groups[^1].IsFor(arguments))
         {
             var renew = OwnCommand.In(resumed.Layout, "certificate renew");
-            resumed.Progress.Warning(
-                $"This job has renewed only one group of HSMs. For the others, repeat with the same options: {renew}"
-            );
+            resumed.Progress.Warning($"This job has renewed only one group of HSMs. For the others, repeat with the same options: {renew}");
         }
 
         return Task.CompletedTask;

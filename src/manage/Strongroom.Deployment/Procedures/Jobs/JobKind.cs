@@ -15,10 +15,7 @@ internal sealed record JobKind(string Name, string Command, params Func<JobTurn,
             UntilDone = "Keep the old shares until every HSM has changed.",
             CloseAsync = (run, _, cancel) => SharesJob.CloseAsync(run, cancel),
         },
-        new(JobNames.Certificates, "certificate renew", CertificateJob.Install)
-        {
-            CloseAsync = (run, job, _) => CertificateJob.CloseAsync(run, job),
-        },
+        new(JobNames.Certificates, "certificate renew", CertificateJob.Install) { CloseAsync = (run, job, _) => CertificateJob.CloseAsync(run, job) },
         new(JobNames.Repository, "backup repository move", RepositoryJob.Probe, RepositoryJob.Move)
         {
             UntilDone = "Once one machine uses the new repository, all follow it. Keep the former one until every machine has copied its backups.",

@@ -96,13 +96,7 @@ public sealed class HomeSearchTests : IDisposable
         for (var i = 0; i < 3; i++)
         {
             _hsms[0].Listed = [_hsms[0]];
-            await using var client = _cluster.Client(options =>
-                options with
-                {
-                    Zone = "near",
-                    ListInterval = TimeSpan.Zero,
-                }
-            );
+            await using var client = _cluster.Client(options => options with { Zone = "near", ListInterval = TimeSpan.Zero });
             await EchoAsync(client);
             Assert.Equal(_hsms[0].Id, client.Home);
 

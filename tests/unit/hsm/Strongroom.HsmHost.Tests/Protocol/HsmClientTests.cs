@@ -191,9 +191,7 @@ public sealed class HsmClientTests : IDisposable
 
         // The session's key is gone even if the HSM refuses to close the session.
         Fake.On<CloseSessionRequest, CloseSessionReply>(_ => throw Refusal(Ckr.SessionHandleInvalid));
-        await Assert.ThrowsAsync<HsmRefusedException>(() =>
-            CallAsync<CloseSessionRequest, CloseSessionReply>(pool, new(3))
-        );
+        await Assert.ThrowsAsync<HsmRefusedException>(() => CallAsync<CloseSessionRequest, CloseSessionReply>(pool, new(3)));
         pool.NoteBehind(pool.Moves);
         Assert.False(open.IsUsable);
     }
@@ -204,9 +202,7 @@ public sealed class HsmClientTests : IDisposable
         await using var client = new HsmClient(_lone.Options with { TriesAgain = false });
         Fake.On<DeleteUserRequest, DeleteUserReply>(_ => throw new IOException());
 
-        await Assert.ThrowsAsync<HsmUnreachableException>(() =>
-            client.CallAsync<DeleteUserRequest, DeleteUserReply>(new("bob", 2), Cancel)
-        );
+        await Assert.ThrowsAsync<HsmUnreachableException>(() => client.CallAsync<DeleteUserRequest, DeleteUserReply>(new("bob", 2), Cancel));
 
         Assert.Equal(0, Fake.Count(Function.GetLostReply));
     }
@@ -249,8 +245,7 @@ public sealed class HsmClientTests : IDisposable
 
     private static Task<TReply> CallAsync<TRequest, TReply>(ConnectionPool pool, TRequest request)
         where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : IWireFields<TReply> =>
-        pool.CallAsync<TRequest, TReply>(pool.Connector.NextId(), request, new(Waiting.Limit), Cancel);
+        where TReply : IWireFields<TReply> => pool.CallAsync<TRequest, TReply>(pool.Connector.NextId(), request, new(Waiting.Limit), Cancel);
 
     private Exception DropOnce(Function function, ulong later) => Fake.Count(function) == 1 ? new IOException() : Refusal(later);
 }

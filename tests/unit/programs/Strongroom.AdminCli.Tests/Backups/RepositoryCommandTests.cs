@@ -56,6 +56,5 @@ public sealed class RepositoryCommandTests : IDisposable
         Assert.Empty(ExpiryRequest.ReadAll(_layout, Region));
     }
 
-    private Task<Printed> RunAsync(string command) =>
-        Printed.RunAsync(_folder.Path, $"backup repository {command} --region {Region} --cluster {Cluster}");
+    private Task<Printed> RunAsync(string command) => Printed.RunAsync(_folder.Path, $"backup repository {command} --region {Region} --cluster {Cluster}");
 }

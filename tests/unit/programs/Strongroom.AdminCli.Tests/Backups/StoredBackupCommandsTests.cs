@@ -82,10 +82,7 @@ public sealed class StoredBackupCommandsTests : IDisposable
     private void PutBackup(string repository, string id)
     {
         var made = DateTimeOffset.UnixEpoch;
-        var entry = new BackupEntry(id, "111122223333", "xx-east-1", Cluster, "type", "FIPS", BackupState.Ready, made)
-        {
-            Hsm = "hsm-aaaaaaaaaaa",
-        };
+        var entry = new BackupEntry(id, "111122223333", "xx-east-1", Cluster, "type", "FIPS", BackupState.Ready, made) { Hsm = "hsm-aaaaaaaaaaa" };
         Put($"{repository}/{id}.backup", "content");
         File.WriteAllBytes(_folder[$"{repository}/{id}.json"], BackupManifest.Of(entry, null, new byte[32]).Write());
     }

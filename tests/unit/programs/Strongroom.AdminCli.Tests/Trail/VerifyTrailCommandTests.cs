@@ -97,11 +97,7 @@ public sealed class VerifyTrailCommandTests
         await File.WriteAllTextAsync(layout.DeploymentFile, """{"format": 1, "clusters": [], "hsms": []}""", cancel);
         await File.WriteAllTextAsync(folder["root.crt"], SmallCa.Pem, cancel);
         var trail = Directory.CreateDirectory(new TrailFolders(layout).Own).FullName;
-        string[] lines =
-        [
-            $$"""{"continues":"{{new string('1', 64)}}"}""",
-            """{"eventTime":"2020-01-01T12:00:00.000Z","eventName":"Sign","requestID":"1"}""",
-        ];
+        string[] lines = [$$"""{"continues":"{{new string('1', 64)}}"}""", """{"eventTime":"2020-01-01T12:00:00.000Z","eventName":"Sign","requestID":"1"}"""];
         await File.WriteAllLinesAsync(Path.Combine(trail, "2020-01-01.0001.jsonl"), lines, cancel);
 
         foreach (var source in (string[])["", $"--folder {trail} --root root.crt"])

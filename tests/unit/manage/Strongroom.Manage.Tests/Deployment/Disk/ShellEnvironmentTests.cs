@@ -133,9 +133,7 @@ public sealed class ShellEnvironmentTests
             echo "$PATH" {string.Join(' ', names.Select(name => "$" + name))}
             """;
 
-        using var shell = Process.Start(
-            new ProcessStartInfo("/bin/sh", ["-ec", script]) { RedirectStandardOutput = true }
-        )!;
+        using var shell = Process.Start(new ProcessStartInfo("/bin/sh", ["-ec", script]) { RedirectStandardOutput = true })!;
 
         var left = string.Concat(Enumerable.Repeat($" {authority}", areKept ? names.Length : 0));
         Assert.Equal($"{folder[next]}/bin:/usr/bin:/bin{left}\n", shell.StandardOutput.ReadToEnd());

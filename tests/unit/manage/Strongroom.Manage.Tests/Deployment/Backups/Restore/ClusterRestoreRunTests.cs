@@ -268,11 +268,7 @@ public sealed class ClusterRestoreRunTests : IAsyncDisposable
     [InlineData(false, false, true)]
     [InlineData(true, false, false)]
     [InlineData(false, true, false)]
-    public async Task KMS_servers_count_as_lost_except_in_a_drill_or_when_they_are_kept(
-        bool isDrill,
-        bool keepsServers,
-        bool areLost
-    )
+    public async Task KMS_servers_count_as_lost_except_in_a_drill_or_when_they_are_kept(bool isDrill, bool keepsServers, bool areLost)
     {
         var hsm = AddHsm();
         var options = Plain with { WithoutRegionStore = isDrill, KeepsKmsServers = keepsServers };

@@ -67,10 +67,7 @@ public sealed class EndpointTrialTests
         using var other = new TestAuthority("other");
         using var certificate = authority.IssueServer(IPAddress.Parse(name));
         var chain = SslStreamCertificateContext.Create(certificate, null, offline: true);
-        await using var server = await ScriptedServer.StartAsync(
-            context => context.Response.WriteAsync(Accepted, context.RequestAborted),
-            new(() => chain)
-        );
+        await using var server = await ScriptedServer.StartAsync(context => context.Response.WriteAsync(Accepted, context.RequestAborted), new(() => chain));
 
         // A busy machine can miss the time limit.
         var outcome = await Waiting.ForAsync(TryAsync, text => !text.StartsWith("no answer", StringComparison.Ordinal));

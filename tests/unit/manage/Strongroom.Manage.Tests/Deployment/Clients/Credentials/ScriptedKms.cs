@@ -70,8 +70,7 @@ internal sealed class ScriptedKms : IAsyncDisposable
 
     public void AddUser(string name) => ChangeIdentities(record => ApplicationPolicy.WithUser(record, name, Created));
 
-    public void SetPolicy(string name, UserPolicy policy) =>
-        ChangeIdentities(record => record.WithPolicy(ApplicationPolicy.FindUser(record, name)!, policy));
+    public void SetPolicy(string name, UserPolicy policy) => ChangeIdentities(record => record.WithPolicy(ApplicationPolicy.FindUser(record, name)!, policy));
 
     public void DeleteUser(string name) => ChangeIdentities(record => record with { Users = Array.FindAll(record.Users, user => user.Name != name) });
 

@@ -182,12 +182,7 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
     [InlineData("AWS_ACCESS_KEY_ID", "https://KMS.test:7", false, false)]
     [InlineData("AWS_ACCESS_KEY_ID", "https://other.test:7", false, true)]
     [InlineData("AWS_ACCESS_KEY_ID", "https://kms.test:7", true, true)]
-    public void Shell_is_ignored_unless_it_has_a_key_for_this_endpoint(
-        string variable,
-        string url,
-        bool isDrill,
-        bool isIgnored
-    )
+    public void Shell_is_ignored_unless_it_has_a_key_for_this_endpoint(string variable, string url, bool isDrill, bool isIgnored)
     {
         CreateEndpoint();
         var files = new EndpointFiles(Layout);
