@@ -61,7 +61,7 @@ public sealed class ServerFoldersTests : EmptyDeployment
     public void Local_records_count_as_a_setting_unless_the_KMS_has_them_all(int revision, bool waits, bool counts)
     {
         var change = QueuedChange.Of(RecordSet.Empty, [new("folder/name", [1])]);
-        var copy = LocalRecords.Empty with { Revision = revision };
+        var copy = LocalRecords.Empty with { Revision = revision, Committed = RecordSet.Empty.Apply([new("folder/other", [2])]) };
         new EndpointFiles(Layout).Records.Update(_ => waits ? copy with { Queue = [change] } : copy);
         File.SetLastWriteTimeUtc(At("endpoint/records.sealed"), Now.UtcDateTime);
 
