@@ -59,7 +59,8 @@ internal static class ApiCommands
         else
         {
             Screen.Line($"The IAM API is {(isOn ? "on" : "off")}.");
-            Screen.Table(["has a policy that allows changes through it"], writers, arn => [arn]);
+            const string Heading = "users, groups and roles whose policies allow changes through the API";
+            Screen.Table([Heading], writers, arn => [arn]);
         }
     }
 

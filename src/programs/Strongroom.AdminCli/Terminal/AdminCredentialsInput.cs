@@ -78,7 +78,8 @@ internal static class AdminCredentialsInput
             {
                 throw new RefusalException(
                     "The input has a key share where a password is expected. It was not sent as a password.",
-                    "The HSM needs no more shares. Repeat the command with only the passwords, or give one --as-password-file for each --as."
+                    "Repeat the command with the shares moved to the end of the input, after all passwords. "
+                        + "Keep the other lines, such as the passphrase of the identity CAs, in their order."
                 );
             }
         }

@@ -15,7 +15,9 @@ public static class ApprovalText
     {
         if (operationText.Split(' ', 5) is not ["as", var admin, var name, var role, var target])
         {
-            return Printable.Text(operationText);
+            // Machines with an earlier release compare the approved text, so it must not change.
+            var isForAll = operationText.Contains("callers []", StringComparison.Ordinal);
+            return Printable.Text(operationText) + (isForAll ? ". An empty list of callers means ALL callers" : "");
         }
 
         var isKnown = Enum.TryParse<ApprovedOperation>(name, out var operation) && Enum.IsDefined(operation);

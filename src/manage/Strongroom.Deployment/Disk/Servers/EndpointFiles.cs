@@ -77,13 +77,22 @@ public sealed class EndpointFiles(Layout layout)
             return null;
         }
 
-        var record = VersionedFile.Read(RecordFile, Parsed);
-        if (record is not { Format: EndpointRecord.CurrentFormat, Address: not null, Region: not null })
+        try
         {
-            throw VersionedFile.Unusable(RecordFile, record?.Format, EndpointRecord.CurrentFormat);
-        }
+            var record = VersionedFile.Read(RecordFile, Parsed);
+            if (record is not { Format: EndpointRecord.CurrentFormat, Address: not null, Region: not null })
+            {
+                throw VersionedFile.Unusable(RecordFile, record?.Format, EndpointRecord.CurrentFormat);
+            }
 
-        return record;
+            return record;
+        }
+        catch (RefusalException damaged) when (damaged.Problem != Problem.NewerFormat)
+        {
+            const string Remedy = "Put back a copy. Or delete the file, and run `strongroom endpoint enable` "
+                + "with the endpoint's earlier options.";
+            throw new RefusalException(damaged.Message, Remedy, damaged.InnerException);
+        }
     }
 
     /// <summary>Returns where this machine serves a service with the endpoint's certificate. Null if the service is off.</summary>

@@ -85,7 +85,11 @@ internal sealed class ServersReader(Layout layout)
         }
         catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
         {
-            return new EndpointStatus("", "", false, broken.Message) { Code = CodeIfRunning(reports.GetValueOrDefault(ChildReport.EndpointName)) };
+            var cause = broken is RefusalException { Remedy: { } remedy }
+                ? $"{broken.Message.TrimEnd('.')}. {remedy.TrimEnd('.')}"
+                : broken.Message;
+            var code = CodeIfRunning(reports.GetValueOrDefault(ChildReport.EndpointName));
+            return new EndpointStatus("", "", false, cause) { Code = code };
         }
     }
 

@@ -46,6 +46,13 @@ public static class RepositoryJob
         var isRepeated = former == shared && run.IsDone(JobNames.Repository, arguments);
         if (!isRepeated)
         {
+            // The job still runs, because a cancelled move may have left other machines behind.
+            if (former == shared && run.FindOpen(JobNames.Repository) is null)
+            {
+                run.Progress.Line($"This machine already uses {PlaceOf(repository)} with these settings.");
+                run.Progress.Line("Nothing changes, unless another machine has not finished an earlier move.");
+            }
+
             await run.RunAsync(JobNames.Repository, arguments, cancel);
         }
 

@@ -41,7 +41,10 @@ public static class SharesJob
         }
 
         await run.RunAsync(JobNames.Shares, new JsonObject { [SetMember] = set }, cancel);
-        run.Progress.Done($"every HSM of {run.Cluster.Cluster} has set {id}, and the cluster key is replaced");
+        var skipped = (await ReadElsewhereAsync(run, cancel)).Where(HasNoShares).ToList();
+        skipped.ForEach(hsm => run.Progress.Line(WithoutShares(hsm.Hsm)));
+        var subject = skipped is [] ? "every HSM" : "every other HSM";
+        run.Progress.Done($"{subject} of {run.Cluster.Cluster} has set {id}, and the cluster key is replaced");
         await CloseAsync(run, cancel);
     }
 
@@ -55,6 +58,12 @@ public static class SharesJob
     {
         var set = (string)turn.Job.ParseArguments()[SetMember]!;
         var stateFolder = turn.Layout.Hsm(turn.Hsm.Id);
+        var root = turn.Hsm.RootOfTrust;
+        if (root is (RootsOfTrust.InFile or RootsOfTrust.Passphrase) && RootOfTrustFiles.SetOf(stateFolder) is null)
+        {
+            return [Check("keep the root of trust", () => turn.Progress.Line(WithoutShares(turn.Hsm.Hsm)))];
+        }
+
         return
         [
             Change("ask the share holders", cancel => AskHoldersAsync("", cancel)).Unless(() => turn.Hsm.Hsm != turn.Job.First || HasSet()),
@@ -97,9 +106,19 @@ public static class SharesJob
 
     private static async Task<bool> DoAllHsmsHaveSetAsync(JobRun run, string id, CancellationToken cancel)
     {
-        var elsewhere = (await new StatusReader(run.Layout, TimeProvider.System).ReadAsync(cancel)).Elsewhere;
+        var elsewhere = await ReadElsewhereAsync(run, cancel);
         var ownSets = run.Records.OwnHsms.Select(hsm => RootOfTrustFiles.SetOf(run.Layout.Hsm(hsm.Id)));
-        var mayBeOfCluster = elsewhere.Where(hsm => hsm.Probe is null || hsm.Probe.Cluster == run.Cluster.Cluster);
-        return ownSets.All(set => set == id) && mayBeOfCluster.All(hsm => hsm.Probe?.ShareSet == id);
+        return ownSets.All(set => set == id) && elsewhere.All(hsm => hsm.Probe?.ShareSet == id || HasNoShares(hsm));
     }
+
+    // Includes the HSMs that don't answer, because they may be of this cluster.
+    private static async Task<HsmDescription[]> ReadElsewhereAsync(JobRun run, CancellationToken cancel)
+    {
+        var elsewhere = (await new StatusReader(run.Layout, TimeProvider.System).ReadAsync(cancel)).Elsewhere;
+        return Array.FindAll(elsewhere, hsm => hsm.Probe is null || hsm.Probe.Cluster == run.Cluster.Cluster);
+    }
+
+    private static bool HasNoShares(HsmDescription hsm) => hsm.Probe is { Failure: "", ShareSet: "" };
+
+    private static string WithoutShares(string hsm) => $"{hsm} has no shares to replace, and keeps its root of trust.";
 }

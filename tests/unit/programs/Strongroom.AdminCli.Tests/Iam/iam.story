@@ -119,6 +119,7 @@ $ strongroom iam oidc-provider list
 
 $ strongroom iam enable
 The IAM API is on.
+users, groups and roles whose policies allow changes through the API
 arn:aws:iam::$ACCOUNT:user/admin
 $ strongroom iam disable
 ok the IAM API is off

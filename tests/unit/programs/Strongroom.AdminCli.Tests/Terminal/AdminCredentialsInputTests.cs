@@ -75,7 +75,8 @@ public sealed class AdminCredentialsInputTests
     public void Read_refuses_a_key_share_in_the_input()
     {
         Assert.Single(Read([], typed: "password"));
-        Assert.Throws<RefusalException>(() => Read([], typed: "# Strongroom key share of ann"));
+        var refusal = Assert.Throws<RefusalException>(() => Read([], typed: "# Strongroom key share of ann"));
+        Assert.Contains("shares moved to the end of the input", refusal.Remedy, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -31,6 +31,16 @@ public sealed class ApprovalTextTests
         Assert.Equal($"alice may {text}", ApprovalText.OfOperation($"as alice {operation}"));
 
     [Theory]
+    [InlineData("[]", ". An empty list of callers means ALL callers")]
+    [InlineData("[\"arn\"]", "")]
+    public void OfOperation_explains_an_empty_list_of_callers(string callers, string note)
+    {
+        var operation = $"let the external key store /a use the keys [] for the callers {callers}";
+
+        Assert.Equal(operation + note, ApprovalText.OfOperation(operation));
+    }
+
+    [Theory]
     [InlineData("as alice Unknown 0 bob")]
     [InlineData("as alice 999 0 bob")]
     [InlineData("as alice CreateUser 3 bob")]

@@ -144,6 +144,7 @@ public sealed class ServersReaderTests : IDisposable
         Assert.Contains(new KmsFiles(_layout).RecordFile, status.Kms.Text, StringComparison.Ordinal);
         Assert.Equal(runs ? FindingKind.KeyFileMissing.Code : null, status.Kms.Code);
         Assert.Equal(status.Kms.Code, status.Endpoint.Code);
+        Assert.Contains("delete the file, and run", status.Endpoint.Cause, StringComparison.Ordinal);
     }
 
     [Theory]

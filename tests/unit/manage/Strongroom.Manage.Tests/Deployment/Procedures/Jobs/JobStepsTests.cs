@@ -102,6 +102,19 @@ public sealed class JobStepsTests : IAsyncDisposable
         Assert.EndsWith($" {_hsm.Name} --share-set {file}", refusal.Remedy);
     }
 
+    [Theory]
+    [InlineData("file")]
+    [InlineData("passphrase")]
+    public async Task Hsm_without_shares_does_its_part_with_a_note(string root)
+    {
+        var job = new Job(JobNames.Shares, "id", "other", """{"share_set":"{\"id\":\"new\"}"}""");
+        var turn = TurnOf(job, new RecordedHsmCommands()) with { Hsm = _hsm.Deployed with { RootOfTrust = root } };
+
+        await Assert.Single(SharesJob.Replace(turn)).Run(Cancel);
+
+        Assert.Contains($"{_hsm.Name} has no shares to replace", _hsms.Printed, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Share_holders_are_asked_at_the_first_hsm_or_when_an_hsm_without_the_set_refuses()
     {
@@ -109,6 +122,7 @@ public sealed class JobStepsTests : IAsyncDisposable
         const string Replace = "replace the shares";
         var (holders, runs) = (new Holders(), 0);
         var job = new Job(JobNames.Shares, "id", _hsm.Name, """{"share_set":"{\"id\":\"new\"}"}""");
+        await File.WriteAllTextAsync(Path.Combine(State, "root.json"), """{"shares":{"set":{"id":"old"}}}""", Cancel);
         var first = new Procedure("", SharesJob.Replace(TurnOf(job, holders)));
         var later = new Procedure("", SharesJob.Replace(TurnOf(job with { First = "other" }, holders)));
         _hsm.On<RunJobRequest, RunJobReply>(_ => ++runs == 2 ? new() : throw new HsmRefusedException("", Ckr.ActionProhibited, "nobody has agreed"));
