@@ -80,6 +80,8 @@ $ strongroom certificate renew --keep-cluster-certificate --ceremony safe --appr
 $ strongroom certificate renew --keep-cluster-certificate --ceremony safe $ADMINS
 have new certificates
 ! the cluster and the endpoints
+$ strongroom certificate renew --ceremony safe --ca-folder safe $ADMINS
+the cluster and the endpoints with the built-in CA have new certificates
 $ strongroom job resume
 2> has no open job.
 [exit 1]
@@ -235,6 +237,12 @@ sends its audit log to siem
 $ strongroom audit receiver list --json
 "receiver": "siem", "kind": "otlp", "server": "https://…", "calls": false
 ! /v1/logs
+$ strongroom audit receiver list --cluster cluster-zzzzzzzzzzz
+2> There is no cluster cluster-zzzzzzzzzzz
+[exit 1]
+$ strongroom audit receiver create siem --address $RECEIVER --ca receiver.crt --calls $ADMINS
+2> already has another receiver named siem.
+[exit 1]
 $ until grep -rq $FIRST received
 $ strongroom audit receiver delete siem $ADMINS
 ok deleted the receiver siem
@@ -243,4 +251,11 @@ $ until strongroom audit receiver list --json
 ! siem
 $ strongroom audit receiver delete siem $ADMINS
 2> has no receiver named siem
+[exit 1]
+
+# Without --region, the repository in use moves, even if it belongs to another region.
+$ mkdir western a/inside
+$ strongroom backup repository set western --region eu-west-3 --region-key western.key $ADMINS
+$ strongroom backup repository move a/inside $ADMINS
+2> $PWD/a/inside is inside the deployment's folder
 [exit 1]

@@ -128,4 +128,44 @@ public sealed class InitCommandTests
         Assert.Contains("need each other", output.Errors, StringComparison.Ordinal);
         Assert.Equal(asks, output.Errors.Contains("Set up the cluster?", StringComparison.Ordinal));
     }
+
+    [Fact]
+    public async Task Answers_that_are_edited_before_the_yes_are_read_and_checked()
+    {
+        using var folder = new IdleFolder();
+        var file = InitAnswers.FileOf(folder.Layout);
+        new InitAnswers
+        {
+            Ceremony = "roots",
+            Ca = "ca",
+            Mode = "NON_FIPS",
+            FipsConfig = "/cnf", // This stops the set-up if the edit is ignored.
+            RootOfTrust = "file",
+            Hsms = ["local"],
+            Admins = ["admin", "alice", "bob"],
+            AdminKeys = "admins",
+            Applications = [],
+            Kms = "none",
+            Backups = "none",
+        }.Write(file);
+        using var terminal = new TypingConsole("Example\n\n\n");
+        using var person = new EditingPerson(() => (InitAnswers.Read(file) with { Mode = "edited" }).Write(file));
+        StoryProcess.SetTerminal("");
+        Console.SetIn(person);
+        var output = new CommandOutput();
+        var cancel = TestContext.Current.CancellationToken;
+
+        await output.CollectAsync(() => CommandRun.RunAsync(RealCommands.Root, ["init"], cancel));
+
+        Assert.Contains("\"mode\" is NON_FIPS or FIPS, not edited.", output.Errors, StringComparison.Ordinal);
+    }
+
+    private sealed class EditingPerson(Action edit) : TextReader
+    {
+        public override string ReadLine()
+        {
+            edit();
+            return "yes";
+        }
+    }
 }

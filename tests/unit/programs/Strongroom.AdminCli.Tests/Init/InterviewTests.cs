@@ -64,5 +64,19 @@ public sealed class InterviewTests
         Assert.All(accepted, answers => Assert.Same(answers, Run(answers)));
     }
 
+    [Fact]
+    public void Typed_answer_is_trimmed_before_its_check_and_a_fault_shows_brackets()
+    {
+        using var folder = new TemporaryDirectory();
+        using var process = new StoryProcess(folder.Path, new Dictionary<string, string>());
+        using var terminal = new TypingConsole("no/[such]\n none \n\n\n");
+        StoryProcess.SetTerminal("");
+
+        var answers = Interview.Run(Complete with { Backups = null }, _ => { });
+
+        Assert.Equal("none", answers.Backups);
+        Assert.Contains("There is no folder no/[such].", terminal.Shown, StringComparison.Ordinal);
+    }
+
     private static InitAnswers Run(InitAnswers answers) => Interview.Run(answers, _ => Assert.Fail("Nothing was asked."));
 }

@@ -73,5 +73,8 @@ A deleted key is unrecoverable
 $ strongroom kms domain-key list --json $ADMIN
 "epoch": 2
 ! unrecoverable
+$ until strongroom kms domain-key list --json $ADMIN
+"began": "2…-…-…", "ends": "", "waits_for":
+! 1970-01-01
 $ kms Decrypt '{"CiphertextBlob": "$BLOB"}'
 "Plaintext": "c2VjcmV0"

@@ -92,3 +92,29 @@ $ export STRONGROOM_PIN=shop:unused
 $ strongroom kms seed seed.json
 < password1
 ok the HSM has all users and keys of seed.json
+
+# The seed uses a stored password of the first admin.
+$ cp $PASSWORD paris/customer/admin.password
+$ strongroom kms seed seed.json
+ok the HSM has all users and keys of seed.json
+$ rm paris/customer/admin.password
+
+# The set-up lists the secrets to store, even if its backup fails.
+$ until rm -rf paris/regions/xx-central-1/backups && echo > paris/regions/xx-central-1/backups
+$ strongroom init
+Store these now
+! records up to epoch
+[exit 1]
+$ rm paris/regions/xx-central-1/backups
+
+# With two clusters, a rotation finds the cluster of the KMS, and an upgrade covers both.
+$ strongroom cluster create --ceremony safe --root-of-trust file --json
+"cluster": "{SECOND}"
+$ strongroom kms rotate --every 90 $ADMINS
+every 90 days
+$ until strongroom upgrade --check
+ok {OWN} can be upgraded
+2> $SECOND
+[exit 1]
+$ until strongroom upgrade --check --cluster $OWN
+ok $OWN can be upgraded

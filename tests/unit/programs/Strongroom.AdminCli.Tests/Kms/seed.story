@@ -12,3 +12,7 @@ $ strongroom kms seed seed.json
 2> The section hsm needs STRONGROOM_PIN.
 ! the KMS has all keys
 [exit 1]
+$ unset STRONGROOM_PIN
+$ strongroom kms seed seed.json
+2> The section hsm needs STRONGROOM_PIN.
+[exit 1]

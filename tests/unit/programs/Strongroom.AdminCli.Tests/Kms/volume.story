@@ -11,6 +11,8 @@ ok {VOLUME} in first.volume
 volume mount
 first.volume /mnt
 ! grant
+! stay unencrypted
+! has less room
 $ head -c 4096 first.volume | tr -d '\000\n '
 "id":"$VOLUME"
 "kind":"ext4"
@@ -29,6 +31,7 @@ $ kms CreateKey
 "KeyId": "{OTHER}"
 $ strongroom volume copy first.volume copy.volume --kms-key $OTHER
 ok {COPY} in copy.volume
+! has less room
 ! $VOLUME
 $ strongroom volume show copy.volume --json
 "volume": "$COPY", "kind": "ext4", "kms_key": "arn:…$OTHER", "mounted_at": []
@@ -39,3 +42,12 @@ $ kms ListGrants '{"KeyId": "$KEY"}'
 $GRANT
 $ head -c 4096 second.volume | tr -d '\000\n '
 "kind":"luks2"
+
+# Neither root nor another user can mount or unmount a file that is not a volume.
+$ echo text > plain && mkdir empty
+$ strongroom volume mount plain empty
+! is mounted at
+[exit 1]
+$ strongroom volume unmount plain
+! is unmounted
+[exit 1]

@@ -8,6 +8,15 @@ $ strongroom init --answers answers.json --store etcd --machine a --host-name km
 strongroom connect shop.bundle
 On each new machine
 strongroom join $MACHINE_ADDRESS
+
+# If root hands the folder over to a service afterwards, root also makes the backup and the invitation.
+$ export STRONGROOM_HAND_OVER=unit
+$ strongroom init
+Store these now
+! records up to epoch
+! On each new machine
+$ unset STRONGROOM_HAND_OVER
+
 $ strongroom machine invite --valid-for 8d
 2> --valid-for
 [exit 1]
@@ -44,6 +53,9 @@ $ strongroom join $FIRST --token $TOKEN --zone c --root-of-trust passphrase --no
 $ strongroom join $FIRST --token $TOKEN --zone b --machine c --no-wait
 2> has begun to join as b at $MACHINE_ADDRESS.
 [exit 1]
+$ strongroom join $FIRST --token $TOKEN --zone b --fips-module password --fips-config password --no-wait
+2> already exists without this FIPS provider.
+[exit 1]
 $ strongroom approve --key safe/alice.key --request $CODE
 The admin who has the identity CAs adds --ceremony FOLDER.
 $ strongroom approve --key safe/zoe.key --request $CODE --ceremony safe
@@ -55,6 +67,8 @@ $ until kms Decrypt '{"CiphertextBlob": "$BLOB"}'
 $ until strongroom status
 a a $FIRST
 b b $MACHINE_ADDRESS
+$ until strongroom kms server list --json $ADMIN
+"of_this_machine": false
 $ strongroom config haproxy --bind $FIRST
 bind $FIRST:2226
 server b $MACHINE_ADDRESS:2226
@@ -102,6 +116,18 @@ $ power-off a
 $ strongroom machine recover $ADMINS
 2> Then confirm that with: --off a
 [exit 1]
+
+# If the backups can't be read, only the option lets the recovery go on to the passwords.
+$ mkdir -p c/regions/eu-west-3 && echo damaged > c/regions/eu-west-3/region.json
+$ strongroom machine recover --off a --as admin --as alice
+2> To continue anyway, add --ignore-newer-backup.
+[exit 1]
+$ strongroom machine recover --off a --ignore-newer-backup --as admin --as alice
+2> Cannot look for a newer backup
+2> standard input has no line for
+! To continue anyway
+[exit 1]
+$ rm -r c/regions/eu-west-3
 $ strongroom machine recover --off a $ADMINS
 serves on c, which is its only machine now
 $ until kms Decrypt '{"CiphertextBlob": "$BLOB"}'

@@ -69,6 +69,7 @@ public sealed class VolumeTests : IDisposable
     [Theory]
     [InlineData("64K", 65536L)]
     [InlineData("500M", 524288000L)]
+    [InlineData("1G", 1073741824L)]
     [InlineData("2t", 2199023255552L)]
     public void Sizes_have_a_unit_letter(string text, long bytes) => Assert.Equal(bytes, VolumeCommand.Bytes(text, "a"));
 
@@ -79,6 +80,8 @@ public sealed class VolumeTests : IDisposable
     [InlineData("-1G")]
     [InlineData("0G")]
     [InlineData("1.5G")]
+    [InlineData("1048576T")]
+    [InlineData("10X")]
     [InlineData("99999999999999999999T")]
     public void Sizes_in_another_form_are_refused(string text) => Assert.Throws<RefusalException>(() => VolumeCommand.Bytes(text, "a"));
 
