@@ -1,4 +1,5 @@
 using Strongroom.AdminCli.Tests.CommandOptions;
+using Strongroom.AdminCli.Tests.Stories;
 using Strongroom.AdminCli.Tests.Terminal;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Disk;
@@ -54,6 +55,24 @@ public sealed class RepositoryCommandTests : IDisposable
         Assert.Equal(1, printed.Code);
         Assert.Contains("Add --yes.", printed.Errors, StringComparison.Ordinal);
         Assert.Empty(ExpiryRequest.ReadAll(_layout, Region));
+    }
+
+    [Theory]
+    [InlineData("yes\n", true)]
+    [InlineData("no\n", false)]
+    public async Task Expire_follows_the_answer_on_a_terminal(string typed, bool expires)
+    {
+        string[] words = ["backup", "repository", "expire", "--region", Region, "--cluster", Cluster];
+
+        var printed = await PrintedPart.WithCodeAsync(_folder.Path, cancel =>
+        {
+            StoryProcess.SetTerminal(typed);
+            return CommandRun.RunAsync(RealCommands.Root, words, cancel);
+        });
+
+        Assert.Contains("permanently lost?", printed.Errors, StringComparison.Ordinal);
+        Assert.Equal(expires ? 0 : 1, printed.Code);
+        Assert.Equal(expires, ExpiryRequest.ReadAll(_layout, Region).ContainsKey(Backup));
     }
 
     private Task<Printed> RunAsync(string command) => Printed.RunAsync(_folder.Path, $"backup repository {command} --region {Region} --cluster {Cluster}");

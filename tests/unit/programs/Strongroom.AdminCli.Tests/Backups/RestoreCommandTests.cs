@@ -1,5 +1,6 @@
 using Strongroom.AdminCli.Backups;
 using Strongroom.AdminCli.Terminal;
+using Strongroom.AdminCli.Tests.Clusters;
 using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.AdminCli.Tests.Servers;
 using Strongroom.AdminCli.Tests.Terminal;
@@ -35,6 +36,19 @@ public sealed class RestoreCommandTests
         );
 
         static string Continue(string options) => string.Join(' ', RestoreCommand.OptionsToContinue(RealCommands.Root.Parse($"restore {options}"), "/found"));
+    }
+
+    [Fact]
+    public void Continued_command_finds_the_s3_ca_and_the_passphrase_from_another_folder()
+    {
+        const string Bucket = "--repository s3://vault --s3-endpoint https://s3.test --s3-credentials creds";
+        using var folder = new IdleFolder();
+        File.WriteAllText("ca", SmallCa.Pem);
+        var parsed = IdleFolder.Parse($"restore {Bucket} --s3-ca ca --ceremony-passphrase-file phrase");
+
+        var options = IdleFolder.Shorten(string.Join(' ', RestoreCommand.OptionsToContinue(parsed, "/found")));
+
+        Assert.EndsWith("--s3-ca HERE/ca --ceremony-passphrase-file HERE/phrase", options, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -70,6 +70,9 @@ aws cloudhsmv2 describe-backups --region xx-central-1
 $ strongroom backup verify --password-file $PASSWORD $ADMINS
 2> --password-file is for a crypto user.
 [exit 1]
+$ strongroom backup verify --as admin --as-password-file missing
+2> Only a crypto user can use the keys of $CLUSTER.
+[exit 1]
 $ strongroom backup verify $ADMINS
 2> Only a crypto user can use the keys of $CLUSTER.
 [exit 1]
@@ -85,6 +88,11 @@ $ strongroom backup verify --user tester --client-cert safe/customerCA.crt --cli
 $ strongroom backup verify --user tester --ceremony missing $ADMINS
 2> There are no identity CAs in $PWD/missing.
 [exit 1]
+$ strongroom ceremony create --out other-cas --no-passphrase
+$ strongroom backup verify --user tester --ceremony other-cas $ADMINS
+2> $PWD/other-cas has other identity CAs than $CLUSTER.
+2> have not certified the HSMs of $CLUSTER.
+[exit 1]
 $ strongroom backup verify --user tester --password-file $PASSWORD $ADMINS
 from $PWD/repository
 the admins have accepted the copy at epoch 1, sequence
@@ -93,7 +101,10 @@ the temporary HSM has opened every key
 ! has passed the test
 ! would be lost with this machine
 [exit 1]
-$ strongroom backup verify --user encrypter --password-file $PASSWORD $ADMINS
+$ echo 'the passphrase of the CAs' > phrase && cp -r safe locked
+$ openssl pkcs8 -topk8 -iter 1000 -in safe/owner-root.key -passout file:phrase -out locked/owner-root.key
+$ export LOCKED="--ceremony locked --ceremony-passphrase-file phrase"
+$ strongroom backup verify --user encrypter --password-file $PASSWORD $LOCKED $ADMINS
 the admins have accepted the copy
 has passed the test
 
@@ -137,6 +148,14 @@ $ strongroom restore --backup whole.backup --dry-run
 $ strongroom restore --backup whole.backup --waive-fips-provider
 2> Only admins can waive
 [exit 1]
+$ strongroom restore --backup whole.backup
+? maybe
+2> Is this a drill
+2> Nothing was restored: the question got no answer.
+[exit 1]
+$ strongroom restore --backup whole.backup --root-key $ROOT_KEY --ceremony safe --without-kms --replace-endpoint
+2> No KMS would be restored
+[exit 1]
 $ strongroom restore --backup whole.backup --ceremony safe
 2> --root-key
 [exit 1]
@@ -171,6 +190,14 @@ Applications keep their keys and passwords
 ! other identity CAs
 ! without a KMS server
 ! No KMS was restored
+$ cat b/journal.json
+"$PWD/whole.backup"
+"--without-region-store"
+$ strongroom restore --backup whole.backup --root-key $ROOT_KEY --ceremony safe --zone e
+? maybe
+2> --zone e (earlier: d)
+! Is this a drill
+[exit 1]
 $ strongroom restore --backup whole.backup --root-key $ROOT_KEY --ceremony safe --zone d
 2> This restore began as a drill.
 2> Its backups stay on this machine
@@ -182,6 +209,7 @@ $ strongroom store accept $ADMIN
 [exit 1]
 $ strongroom store accept $ADMINS
 accepted as it was at epoch 1, sequence … epoch 2 has begun
+. $PWD/b/env
 ! nothing to accept
 $ strongroom store accept
 there is nothing to accept.
@@ -201,6 +229,7 @@ $ power-off b
 $ machine c
 $ strongroom restore --repository repository --region-key $REGION_KEY --cluster $CLUSTER --ceremony safe --without-kms --address $MACHINE_ADDRESS $ADMINS
 accepted as it was
+. $PWD/c/env
 2> Its backups stay on this machine
 ! will reach its KMS
 ! It serves once
@@ -215,6 +244,20 @@ $ strongroom backup create --without-kms
 For a real restore, leave out --without-kms.
 ! --drill
 $ power-off c
+
+# On a terminal, other identity CAs need a yes. A restore fails if a part of the site is missing.
+$ machine e
+$ strongroom restore --repository repository --region-key $REGION_KEY --ceremony strangers --drill
+? no
+2> Restore with these other identity CAs?
+2> Nothing was restored.
+[exit 1]
+$ strongroom restore --backup cluster.backup --root-key $ROOT_KEY $LOCKED --drill
+$CLUSTER is restored into
+2> The backup was made without the cluster's KMS
+2> Otherwise, accept this one.
+[exit 1]
+$ power-off e
 
 # A restored cluster shows itself in the repository at once, so that the lost site is warned if it returns.
 $ cp -a repository kept

@@ -39,6 +39,10 @@ $ strongroom backup repository expire --region us-east-2 --dir here --cluster cl
 $ strongroom backup repository keep --region us-east-2 --dir here --cluster cluster-abcdefghijk
 2> no backup of cluster-abcdefghijk that another deployment has put into the repository of us-east-2.
 [exit 1]
+$ strongroom backup list --repository third
+2> $PWD/third has no backups.
+2> Check its name
+[exit 1]
 $ strongroom backup prune --repository third --keep-log-days 0
 2> Logs can be kept for 1 to 36500 days, not for 0.
 [exit 1]

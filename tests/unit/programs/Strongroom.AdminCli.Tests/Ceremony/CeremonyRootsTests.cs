@@ -158,6 +158,21 @@ public sealed class CeremonyRootsTests : IDisposable
     }
 
     [Fact]
+    public void Unmounted_folder_of_the_named_cluster_comes_before_that_of_another_cluster()
+    {
+        var layout = new Layout(_folder["deployment"]);
+        layout.Create();
+        HsmRecord[] hsms =
+        [
+            new("hsm-a", "cluster-a", "127.0.0.1", "file", "a") { Ceremony = _folder["first"] },
+            new("hsm-b", "cluster-b", "127.0.0.2", "file", "a") { Ceremony = _folder["second"] },
+        ];
+        DeploymentFile.Change(layout, deployment => deployment with { Hsms = hsms });
+
+        Assert.Equal(_folder["second"], RootsOption.Remembered(layout, "cluster-b"));
+    }
+
+    [Fact]
     [SystemTest(Needs.Computing)]
     public void A_passphrase_is_needed_again_to_certify()
     {

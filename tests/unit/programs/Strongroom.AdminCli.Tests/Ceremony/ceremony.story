@@ -11,6 +11,12 @@ $ strongroom ceremony certify --ceremony roots --csr hsm.csr
 $ strongroom ceremony certify --ceremony roots --csr hsm.csr --out issued --hsm-dir state
 2> takes either --hsm-dir STATE
 [exit 1]
+$ strongroom ceremony certify --ceremony roots --hsm-dir state --out issued
+2> takes either --hsm-dir STATE
+[exit 1]
+$ strongroom ceremony certify --ceremony roots --hsm-dir state --csr hsm.csr
+2> takes either --hsm-dir STATE
+[exit 1]
 $ strongroom ceremony certify --ceremony roots --csr hsm.csr --out issued
 ok wrote owner.crt and manufacturer.crt to issued
 $ openssl verify -CAfile roots/owner-root.crt issued/owner.crt

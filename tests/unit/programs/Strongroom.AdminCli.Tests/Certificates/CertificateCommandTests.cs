@@ -6,6 +6,7 @@ using Strongroom.AdminCli.Tests.Hsms;
 using Strongroom.AdminCli.Tests.Terminal;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Setup;
+using Strongroom.WebConsole;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Tests.Certificates;
@@ -48,5 +49,24 @@ public sealed class CertificateCommandTests
             );
             return hsm.Name;
         }
+    }
+
+    [Fact]
+    public async Task List_warns_of_a_certificate_of_the_console_that_cannot_be_read()
+    {
+        await using var machine = new AnsweringMachine();
+        machine.Add();
+        var file = machine.PathOf("missing.crt");
+        var settings = new ConsoleSettings(ConsoleSettings.CurrentFormat, "127.0.0.1:1", 45, [])
+        {
+            Certificate = file,
+            Key = machine.PathOf("missing.key"),
+        };
+        new ConsoleFiles(machine.Layout).Write(settings);
+
+        var printed = await Printed.RunAsync(machine.Layout.Root, "certificate list");
+
+        Assert.Contains("console console unknown unknown", printed.Text, StringComparison.Ordinal);
+        Assert.Contains($"can't be read from {file}", printed.Errors, StringComparison.Ordinal);
     }
 }

@@ -76,16 +76,21 @@ $ strongroom cluster create --ceremony safe --address $MACHINE_ADDRESS
 [exit 1]
 $ strongroom cluster csr show
 2> has no certificate request
+2> cluster certificate request --dir $PWD/a --cluster $CLUSTER --out cluster.csr
 [exit 1]
 $ strongroom cluster activate --password-file $PASSWORD
 < a-wrong-code
 2> The HSM refused
 [exit 1]
 $ echo $CODE > code
+$ strongroom cluster activate --code-file code --password-file cluster.crt
+2> is refused, because it is the first line of a PEM or age file.
+[exit 1]
 $ strongroom cluster activate --code-file code --password-file $PASSWORD
 ok $CLUSTER is active
 user create --dir $PWD/a --cluster $CLUSTER app --role crypto-user
 . $PWD/a/env
+The cluster has only one admin.
 $ strongroom cluster list --json --cluster $CLUSTER
 "state": "ACTIVE"
 $ strongroom quorum show
@@ -118,8 +123,7 @@ $ strongroom cluster certificate renew --certificate renewed.crt --trust-anchor 
 ok the cluster has its new certificate
 $ strongroom certificate list --json
 "days_left": 199
-"source":
-"renewal":
+"source": "$PWD/a/hsms/$HSM/cluster.crt", "renewal": "…certificate renew
 $ strongroom cluster client-ca renew --trust-anchor safe/customerCA.crt $ADMIN
 ok the CA is trust anchor {ANCHOR}
 $ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=clients -days 123 -keyout clients.key -out clients.crt
@@ -139,6 +143,15 @@ $ cmp -s safe/owner-root.crt $KIT/safe/owner-root.crt
 [exit 1]
 $ strongroom hsm certificate renew --hsm hsm-abcdefghijk
 2> hsm-abcdefghijk
+[exit 1]
+$ echo 'the passphrase of the CAs' > phrase && cp -r other-cas locked
+$ openssl pkcs8 -topk8 -iter 1000 -in other-cas/owner-root.key -passout file:phrase -out locked/owner-root.key
+$ strongroom hsm certificate renew --ceremony locked --ceremony-passphrase-file missing
+2> $PWD/locked has other identity CAs than $CLUSTER.
+2> missing can't be read
+[exit 1]
+$ strongroom etcd certificate renew
+2> runs no etcd for $CLUSTER.
 [exit 1]
 $ cp a/hsms/$HSM/owner-hardware.crt before.crt
 $ strongroom hsm certificate renew --hsm $HSM
@@ -198,7 +211,7 @@ $ strongroom app show app $ADMIN
 kept app
 
 # With two clusters, an admin logs in to the one that --cluster names.
-$ strongroom cluster create --ceremony safe --json
+$ strongroom cluster create --ceremony locked --ceremony-passphrase-file phrase --json
 "cluster": "{SECOND}", "hsm": "hsm-…", "activation_code":
 ! shown this once
 $ strongroom setting list $ADMIN
@@ -219,6 +232,7 @@ $ strongroom cluster delete
 [exit 1]
 $ strongroom cluster delete
 ?
+2> To delete it, type $CLUSTER:
 2> Nothing was deleted.
 [exit 1]
 $ strongroom cluster delete

@@ -60,6 +60,8 @@ $ export THREE="$ADMINS --as zoe --as-password-file $PASSWORD"
 $ strongroom quorum set 3 --service user $THREE
 $ strongroom quorum show --json
 "user": 3, "cluster": 2, "quorum": 3, "approvers": [ "admin", "alice", "carol", "zoe" ]
+$ strongroom cluster key rotate --every never $ADMINS
+ok $CLUSTER has no schedule for rotations
 
 # A value that is already set needs no approvals.
 $ strongroom quorum set 2 --service cluster $ADMIN
