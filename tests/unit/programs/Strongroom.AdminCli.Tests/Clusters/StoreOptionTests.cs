@@ -1,6 +1,7 @@
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Machines;
 
 namespace Strongroom.AdminCli.Tests.Clusters;
 
@@ -18,6 +19,8 @@ public sealed class StoreOptionTests
     [InlineData($"--store etcd {Options}", "", Found)]
     [InlineData("", $"STRONGROOM_DEFAULT_STORE=etcd {Variables}", Found)]
     [InlineData("--store etcd", "", "--etcd-endpoints is missing")]
+    [InlineData("--store etcd", "ETCDCTL_ENDPOINTS=", "--etcd-endpoints is missing")]
+    [InlineData("--store etcd --etcd-cert lost", Variables, "There is no file HERE/lost, which --etcd-cert names.")]
     [InlineData("--store etcd --etcd-key lost", Variables, "There is no file HERE/lost, which --etcd-key names.")]
     [InlineData("--etcd-cert cert", "", "--etcd-cert is for a cluster whose records are in etcd.")]
     public void Etcd_is_named_by_options_or_variables(string options, string variables, string expected)
@@ -44,6 +47,8 @@ public sealed class StoreOptionTests
     [InlineData("--machine new", "", "old", "new")]
     [InlineData("--machine new", "STRONGROOM_DEFAULT_STORE=etcd", null, "new")]
     [InlineData("--store etcd --etcd-ca ca", "", "old", null)]
+    [InlineData("--store etcd", "ETCDCTL_ENDPOINTS= ETCDCTL_CACERT=ca", "old", "old")]
+    [InlineData("--machine new", "STRONGROOM_DEFAULT_STORE=", "old", "new")]
     [InlineData("--store etcd", Variables, "old", null)]
     public void Machine_is_named_only_for_an_etcd_that_strongroom_runs(string options, string variables, string? earlier, string? expected)
     {
@@ -76,6 +81,14 @@ public sealed class StoreOptionTests
         var errors = IdleFolder.Parse("cluster create").Errors.Select(error => error.Message);
 
         Assert.Equal(expected, errors.FirstOrDefault(""));
+    }
+
+    [Fact]
+    public void Machine_has_its_default_name_in_a_first_run()
+    {
+        using var folder = new IdleFolder();
+
+        Assert.Equal(Machine.DefaultName, StoreOption.FindMachine(IdleFolder.Parse("init --store etcd"), null));
     }
 
     [Fact]

@@ -1,5 +1,8 @@
+using Strongroom.AdminCli.Supervision;
 using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.AdminCli.Tests.Hsms;
+using Strongroom.AdminCli.Tests.Stories;
+using Strongroom.AdminCli.Tests.Terminal;
 
 namespace Strongroom.AdminCli.Tests.Clusters;
 
@@ -58,5 +61,23 @@ public sealed class ZeroizeCommandTests
         Assert.Equal($"zeroize --state {hsm.Folder} --hsm {hsm.Name} False", machine.Commands);
         Assert.Contains($"The zeroization of {hsm.Name} is not complete", printed.Errors, StringComparison.Ordinal);
         Assert.Empty(printed.Results);
+    }
+
+    [Fact]
+    public async Task Hsm_is_zeroized_after_a_yes_on_the_terminal()
+    {
+        await using var machine = new AnsweringMachine { OnCommand = () => true };
+        var hsm = machine.Add();
+        TerminalHsmCommands.Simulated = machine;
+
+        var printed = await PrintedPart.WithCodeAsync(machine.Layout.Root, cancel =>
+        {
+            StoryProcess.SetTerminal("yes\n");
+            return CommandRun.RunAsync(RealCommands.Root, ["hsm", "zeroize", hsm.Name], cancel);
+        });
+
+        Assert.Equal(0, printed.Code);
+        Assert.Equal($"zeroize --state {hsm.Folder} --hsm {hsm.Name} False", machine.Commands);
+        Assert.DoesNotContain("still opens the backups", printed.Errors, StringComparison.Ordinal);
     }
 }

@@ -48,6 +48,18 @@ public sealed class DevCommandTests
     }
 
     [Fact]
+    public void Folder_keeps_its_values_when_no_option_repeats_them()
+    {
+        using var here = new IdleFolder();
+        var stored = new DevelopmentRecord(1, "111122223333", "eu-west-1", "ann:word") { IsComplete = true };
+        stored.Write(here.Layout);
+
+        using var folder = DevCommand.OpenFolder(IdleFolder.Parse("dev --dir dir"));
+
+        Assert.Equal(stored, DevelopmentRecord.Read(folder.Layout));
+    }
+
+    [Fact]
     public void Empty_option_is_refused()
     {
         using var here = new IdleFolder();

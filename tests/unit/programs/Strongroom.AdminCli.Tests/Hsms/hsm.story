@@ -40,6 +40,9 @@ $ strongroom hsm create --zone d --address $SECOND_ADDRESS --ceremony locked --c
 $ strongroom hsm create --zone b $ADMINS
 2> --zone b (earlier: d)
 [exit 1]
+$ strongroom hsm create --zone d --wait $ADMINS
+2> --wait is for a request that other admins approve.
+[exit 1]
 $ strongroom hsm create --zone d $ADMINS
 $ strongroom hsm list
 $FIRST a … ACTIVE

@@ -6,10 +6,12 @@ using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.AdminCli.Tests.Servers;
 using Strongroom.AdminCli.Tests.Terminal;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
+using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Tests.Iam;
 
@@ -83,6 +85,9 @@ public sealed class IamCommandTests : IDisposable
         input = new() { ["UserName"] = "app", ["PolicyArn"] = Managed };
         _files.Identities.Run(new("AttachUserPolicy", Account, input), DateTimeOffset.UtcNow);
         Assert.Single(Stored.PoliciesOf(Stored.Find(Account, "app")));
+        var withArn = $"iam policy create {Managed} --user app --policy-file listing {InAccount}";
+        Assert.Equal(1, (await Printed.RunAsync(_folder.Path, withArn)).Code);
+        Assert.Single(Stored.PoliciesOf(Stored.Find(Account, "app")));
         await RunAsync($"policy delete {Managed} --user app {InAccount}");
         Assert.Empty(Stored.PoliciesOf(Stored.Find(Account, "app")));
     }
@@ -110,6 +115,14 @@ public sealed class IamCommandTests : IDisposable
         Assert.Equal($"teams|openid|login|hidden|{SmallCa.Pem}", $"{most.GroupsClaim}|{most.Scopes}|{most.NameClaim}|{most.ClientSecret}|{most.Authorities}");
         Assert.Equal(("https://login.test", "console", new WebConsole.GroupRole("staff", role.Id)), (most.Issuer, most.ClientId, Assert.Single(most.Roles)));
         Assert.All(needed, option => Assert.Throws<RefusalException>(() => ReadProvider(needed.Except([option]))));
+
+        // A command runs again after its approval, and a pipe can be read only once.
+        RepeatedInput.Keep();
+        ReadProvider([.. needed, files]);
+        File.Delete(_folder["ca"]);
+        File.Delete(_folder["secret"]);
+        var again = ReadProvider([.. needed, files]);
+        Assert.Equal((most.ClientSecret, most.Authorities), (again.ClientSecret, again.Authorities));
     }
 
     [Fact]
@@ -178,6 +191,7 @@ public sealed class IamCommandTests : IDisposable
         Assert.Equal("a ca", await PutAsync("--audience a --ca ca"));
         Assert.Equal("b ca", await PutAsync("--audience b"));
         Assert.Equal("a", await PutAsync("--audience a --system-cas"));
+        Assert.EndsWith(" a fetched", await RunAsync("oidc-provider list"), StringComparison.Ordinal);
 
         var pinned = new Dictionary<string, string>
         {
@@ -236,6 +250,49 @@ public sealed class IamCommandTests : IDisposable
         Assert.Contains("the IAM API is always on.", (await Printed.RunAsync(_folder.Path, "iam disable")).Errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Revoke_replaces_the_key_of_all_sessions()
+    {
+        var before = Assert.Single(_files.Records.ReadNewest().All(SessionKey.Kind));
+
+        Assert.Equal("ok all sessions have ended", await RunAsync("session revoke"));
+
+        Assert.NotEqual(before.Key, Assert.Single(_files.Records.ReadNewest().All(SessionKey.Kind)).Key);
+    }
+
+    [Theory]
+    [InlineData(0, "ok all sessions of this machine's endpoint have ended\n2> Until all KMS servers are upgraded")]
+    [InlineData(1, "ok all sessions have ended")]
+    public async Task Revoke_warns_until_the_machines_share_their_records(long revision, string expected)
+    {
+        _files.Records.Update(local => local with { Home = RecordHome.SharedKms, Revision = revision });
+        var path = new Layout(_folder.Path).RecordsSocket;
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        using var stop = new CancellationTokenSource();
+        using var socket = new UnixSocketServer(path, backlog: 16);
+        var serving = socket.ServeAsync(AnswerAsync, 16, _ => { }, stop.Token);
+
+        var printed = await Printed.RunAsync(_folder.Path, "iam session revoke");
+        await stop.CancelAsync();
+        await serving;
+
+        Assert.StartsWith(expected, printed.Text, StringComparison.Ordinal);
+
+        static Task AnswerAsync(Socket connection, CancellationToken cancel) =>
+            RecordSocket.AnswerAsync(new AcceptingKeeper(), _ => [], connection, cancel);
+    }
+
+    [Fact]
+    public async Task List_is_refused_when_the_changes_of_other_machines_are_unknown()
+    {
+        _files.Records.Update(local => local with { Home = RecordHome.SharedKms });
+
+        var printed = await Printed.RunAsync(_folder.Path, "iam user list");
+
+        Assert.Equal(1, printed.Code);
+        Assert.Contains("this one can't use their common records", printed.Errors, StringComparison.Ordinal);
+    }
+
     private WebConsole.ProviderSettings ReadProvider(IEnumerable<string> options) =>
         ProviderCommand.Read(
             RealCommands.Root.Parse($"console oidc enable --issuer https://login.test --dir {_folder.Path} {InAccount} {string.Join(' ', options)}")
@@ -252,5 +309,11 @@ public sealed class IamCommandTests : IDisposable
         var printed = await Printed.RunAsync(_folder.Path, $"iam {line}");
         Assert.True(printed.Code == 0, printed.Text);
         return printed.Text;
+    }
+
+    private sealed class AcceptingKeeper : IRecordKeeper
+    {
+        public Task<CommitAnswer> CommitAsync(long version, RecordWrite[] writes, CancellationToken cancel) =>
+            Task.FromResult(new CommitAnswer(CommitOutcome.Committed));
     }
 }

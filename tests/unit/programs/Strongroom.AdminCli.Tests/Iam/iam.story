@@ -34,6 +34,8 @@ $KEY reader $ACCOUNT … disabled
 $ kms ListKeys
 2> UnrecognizedClientException
 [exit 1]
+$ strongroom iam access-key list --json
+"access_key_id": "$KEY", "created": … "status": "Inactive"
 $ strongroom iam access-key enable $KEY
 ok enabled $KEY
 $ strongroom iam access-key list --json
@@ -112,6 +114,20 @@ ok trust policies can name arn:aws:iam::$ACCOUNT:oidc-provider/ci.test
 ! can't be fetched
 $ strongroom iam oidc-provider list
 oidc-provider/ci.test one, two stored
+
+# A private key in one of the files does not reach the trail. The second command fails because it has both options.
+$ sed 's/"kid"/"d": "hiddenpart", "kid"/' keys.json > private.json
+$ strongroom iam oidc-provider create https://ci.test --audience one --keys private.json
+2> The key set contains a private key.
+[exit 1]
+$ cat $SAFE/customerCA.crt $SAFE/zoe.key > both.pem
+$ strongroom iam oidc-provider create https://ci.test --audience one --keys keys.json --ca both.pem
+[exit 1]
+$ until strongroom trail list --operation PutOpenIDConnectProvider --json
+BEGIN CERTIFICATE
+$ strongroom trail list --operation PutOpenIDConnectProvider --json
+! PRIVATE KEY
+! hiddenpart
 $ strongroom iam oidc-provider delete https://ci.test
 ok deleted the provider https://ci.test
 $ strongroom iam oidc-provider list
@@ -121,10 +137,15 @@ $ strongroom iam enable
 The IAM API is on.
 users, groups and roles whose policies allow changes through the API
 arn:aws:iam::$ACCOUNT:user/admin
+$ strongroom iam show --json
+"enabled": true, "writers": [
+"arn:aws:iam::$ACCOUNT:user/admin"
 $ strongroom iam disable
 ok the IAM API is off
 $ strongroom iam show
 The IAM API is off.
+$ strongroom iam show --json
+"enabled": false
 $ strongroom iam session revoke
 ok all sessions have ended
 ! Until all KMS servers

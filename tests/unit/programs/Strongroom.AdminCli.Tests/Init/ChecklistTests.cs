@@ -61,6 +61,16 @@ public sealed class ChecklistTests
         ("configure-pkcs11 -a 192.0.2.1 --hsm-ca-cert", Reachable, Reachable with { Machine = "a" }),
         ("configure-pkcs11", Reachable, Plain),
         ("strongroom connect web.bundle", Reachable with { Machine = "a" }, Reachable),
+        ("configure-pkcs11", Reachable with { Machine = "a", Applications = [] }, Reachable with { Machine = "a" }),
+        ("bob: take /vault/admins/bob.key", Plain with { Admins = ["alice", "bob"] }, Plain),
+        ("use web.bundle beside it", Plain, Plain with { Applications = ["shop"] }),
+        ("/regions to another one every day", Plain with { Backups = "none" }, Plain),
+        ("s3://b --s3-endpoint https://s3.test --s3-region", InS3 with { S3Endpoint = "https://s3.test" }, InS3),
+        ("--s3-region eu-west-1", InS3 with { S3Region = "eu-west-1" }, InS3),
+        ("--repository '/my backups'", Plain with { Backups = "/my backups" }, Plain),
+        ("keep a copy of /key away", InS3, InS3 with { S3Ca = "/ca" }),
+        ("The FIPS module", Plain with { FipsModule = "/fips.so" }, Plain),
+        ("keep a copy of /fips.so or", Plain with { FipsModule = "/fips.so", FipsConfig = "/fips.cnf" }, Plain),
     ];
 
     [Fact]
@@ -74,6 +84,11 @@ public sealed class ChecklistTests
             Assert.Contains(text, await ShowAsync(shown), StringComparison.Ordinal);
             Assert.DoesNotContain(text, await ShowAsync(hidden), StringComparison.Ordinal);
         }
+
+        var plain = await ShowAsync(Plain);
+        Assert.Contains("The passphrase of the identity CAs: keep it separate", plain, StringComparison.Ordinal);
+        Assert.Contains("with a copy of cluster.bundle beside it", plain, StringComparison.Ordinal);
+        Assert.Contains($" status --dir {folder.Path}\n", plain, StringComparison.Ordinal);
 
         async Task<string> ShowAsync(InitAnswers answers)
         {
