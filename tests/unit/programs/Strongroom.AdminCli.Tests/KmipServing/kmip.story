@@ -81,6 +81,9 @@ $ strongroom migrate kmip $FROM --from-name other.test --to $ADDRESS:15696 --to-
 $ until strongroom migrate kmip $FROM --to $ADDRESS:15696 --to-client missing --dry-run
 2> client.pem in missing.
 [exit 1]
+$ strongroom migrate kmip --from $ADDRESS:15696/source --from-client renewed --to $ADDRESS:15696 --to-client renewed --dry-run
+2> '$ADDRESS:15696/source' does not have the form HOST:PORT.
+[exit 1]
 $ strongroom migrate kmip $FROM --to $ADDRESS:15696/path --to-client renewed --dry-run
 2> '$ADDRESS:15696/path' does not have the form HOST:PORT.
 [exit 1]
@@ -126,6 +129,8 @@ $ strongroom kmip scope list
 mysql 1 1 $KEY arn
 $ strongroom kmip client revoke db2
 ok the client db2 is revoked
+$ strongroom app show mysql
+KMIP client db1 active
 $ strongroom app revoke mysql
 ok revoked the KMIP client db1
 $ strongroom kmip client list

@@ -66,6 +66,20 @@ public sealed class MigrateCommandTests
     }
 
     [Fact]
+    public async Task Table_has_no_control_characters_of_the_source()
+    {
+        var source = MigrateCommand.Source("source", "", "", (_, report, _) =>
+        {
+            report.Add("ki\end", "name", MoveResult.Failed("de\atail"));
+            return Task.CompletedTask;
+        });
+
+        var printed = await Printed.RunAsync(new RootCommand { source }, Path.GetTempPath(), "source");
+
+        Assert.Contains("\nki?nd name failed de?tail\n", printed.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Json_has_the_names_unchanged()
     {
         var printed = await MigrateAsync("--json", stops: false, [Moved]);

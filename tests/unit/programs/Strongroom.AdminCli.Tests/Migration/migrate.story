@@ -5,6 +5,7 @@ $ kms CreateKey
 $ kms CreateAlias '{"AliasName": "alias/moved", "TargetKeyId": "$KEY"}'
 $ strongroom migrate kms
 2> OTHER_AWS_ENDPOINT_URL is not set
+2> Name the other KMS with OTHER_AWS_ENDPOINT_URL, OTHER_AWS_REGION, OTHER_AWS_ACCESS_KEY_ID and OTHER_AWS_SECRET_ACCESS_KEY.
 [exit 1]
 $ export OTHER_AWS_REGION=eu-west-1 OTHER_AWS_ENDPOINT_URL=$AWS_ENDPOINT_URL OTHER_AWS_CA_BUNDLE=$AWS_CA_BUNDLE
 $ export OTHER_AWS_ACCESS_KEY_ID=$AWS_ACCESS_KEY_ID OTHER_AWS_SECRET_ACCESS_KEY=$AWS_SECRET_ACCESS_KEY
@@ -70,4 +71,16 @@ $ strongroom migrate files closed.key --passphrase-file $PASSWORD
 [exit 1]
 $ strongroom migrate vault
 2> VAULT_ADDR is not set.
+[exit 1]
+
+# The variables of DIR/env name Strongroom's side.
+$ export STRONGROOM_PIN=mover:password STRONGROOM_PKCS11_MODULE=$PWD/own.so
+$ strongroom migrate pkcs11 --module $PWD/other.so
+2> The migration uses Strongroom's crypto user mover.
+2> Cannot load $PWD/own.so as a PKCS#11 module
+[exit 1]
+$ export VAULT_ADDR=https://$ADDRESS:2226 VAULT_TOKEN=unused
+$ strongroom migrate vault
+2> Cannot load $PWD/own.so as a PKCS#11 module
+! interrupted
 [exit 1]

@@ -18,7 +18,7 @@ public sealed class CustomerSideTests
     [Fact]
     public async Task Request_is_signed_only_if_both_identity_cas_vouch_for_its_key()
     {
-        using var folder = new IdleFolder();
+        using var folder = new IdleFolder("OPENSSL_CONF=missing.cnf");
         using var hardwareKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var clusterKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var (roots, now) = (new CeremonyRoots(folder.Layout.Ceremony), DateTimeOffset.UtcNow);
@@ -40,6 +40,9 @@ public sealed class CustomerSideTests
         Assert.Equal("CN=Quickstart-customer-CA", issued.Issuer);
         Assert.True(issued.NotAfter > now.AddYears(9));
         Assert.Equal(files.ReadCertificate(), authority);
+        using var root = X509Certificate2.CreateFromPem(authority);
+        Assert.True(root.NotAfter > now.AddYears(9));
+        Assert.Contains(root.Extensions, one => one is X509BasicConstraintsExtension { CertificateAuthority: true });
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(files.KeyFile));
         Assert.Equal(authority, (await customer.SignAsync(shown, Cancel)).Authority);
 

@@ -40,6 +40,8 @@ public sealed class FirstEncryptionTests
 
         await example.ShowAsync(transcript, Cancel);
         Assert.False(File.Exists($"{files}/calls"));
+        var log = await File.ReadAllTextAsync(folder.Layout.QuickstartLog, Cancel);
+        Assert.Contains("The AWS CLI is not installed", log, StringComparison.Ordinal);
 
         Directory.CreateDirectory("tools");
         await File.WriteAllTextAsync("tools/aws", "", Cancel);

@@ -46,6 +46,30 @@ public sealed class FirstSignatureTests
         Assert.EndsWith($"can't read. app:pin app:pin crypto-user {settings} {settings}", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Example_is_refused_when_openssl_does_not_confirm_the_signature()
+    {
+        using var folder = new IdleFolder();
+        using var programs = new ScriptedPrograms();
+        using var transcript = new Transcript(folder.Layout.QuickstartLog, showsDetails: false);
+        await programs.AddAsync("pkcs11-tool");
+        await programs.AddAsync("scripted-cloudhsm-cli");
+        await programs.AddAsync("openssl", "echo Verification failure");
+        var example = new FirstSignature(folder.Layout, ToolEnvironment.For(folder.Layout, "label", "app:pin"));
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => example.ShowAsync(transcript, Cancel));
+
+        Assert.Equal("OpenSSL did not verify the signature: Verification failure", refusal.Message);
+        Assert.EndsWith(
+            """
+            cli key generate-file --encoding pem --path key.pem --filter attr.id=0x7175696b attr.class=public-key
+            openssl dgst -sha256 -verify key.pem -signature message.sig message.txt
+            """,
+            programs.Calls,
+            StringComparison.Ordinal
+        );
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -26,6 +26,24 @@ public sealed class ToolTests : IDisposable
         Assert.StartsWith(message, refusal.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Missing_program_is_refused_with_the_way_to_install_it()
+    {
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => RunAsync("", "/no/such/tool", null));
+
+        Assert.Equal("./strongroom quickstart installs it on systems with apt-get.", refusal.Remedy);
+    }
+
+    [Fact]
+    public async Task Interruption_is_not_reported_as_a_timeout()
+    {
+        var interrupted = new CancellationToken(canceled: true);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            Tool.RunAsync(_folder.Path, "/bin/sh -c :", _variables, interrupted)
+        );
+    }
+
     private async Task<string> RunAsync(string script, string command, string? program)
     {
         await File.WriteAllTextAsync(_folder["script"], script, TestContext.Current.CancellationToken);

@@ -8,6 +8,12 @@ $ strongroom endpoint cors list
 $ strongroom endpoint cors set --none
 2> endpoint
 [exit 1]
+$ strongroom endpoint proxy-protocol set 192.0.2.1
+2> endpoint
+[exit 1]
+$ strongroom endpoint proxy-protocol list
+2> endpoint
+[exit 1]
 $ strongroom endpoint enable --address nonsense
 2> 'nonsense' is not an IP address.
 [exit 1]

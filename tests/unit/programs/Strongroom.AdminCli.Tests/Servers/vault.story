@@ -24,6 +24,7 @@ $ kms CreateKey '{"KeySpec": "ECC_NIST_P256", "KeyUsage": "SIGN_VERIFY"}'
 "KeyId": "{SIGNING_KEY}"
 $ strongroom vault secret create 1 --mount late --kms-key $SIGNING_KEY
 2> The secret has no data key yet. The KMS refused
+2> correct this and repeat the command.
 2> Back up the KMS after that read
 $ strongroom vault secret list
 late/1 $SIGNING_KEY not read yet
@@ -129,3 +130,13 @@ $ strongroom iam user delete former-reader
 $ strongroom vault token list
 db4 deleted
 $ strongroom vault token delete db4
+
+# An alias can get another key, so the list names the key that has encrypted the data key.
+$ kms CreateAlias '{"AliasName": "alias/vault-secrets", "TargetKeyId": "$OTHER_KEY"}'
+$ strongroom vault secret create 1 --mount aliased --kms-key alias/vault-secrets
+$ strongroom vault token create db5 --user admin --account $ACCOUNT
+{TOKEN}
+$ until vault $VAULT/aliased/data/1 $TOKEN
+$ until strongroom vault secret list
+aliased/1 $OTHER_KEY in use
+$ strongroom vault token delete db5

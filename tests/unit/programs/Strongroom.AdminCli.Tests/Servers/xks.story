@@ -14,6 +14,9 @@ $ strongroom xks enable $PROXY --listen $ADDRESS:18443 --client-name aws
 2> --client-name needs --client-authority
 [exit 1]
 $ strongroom xks enable $PROXY --listen $ADDRESS:18443
+2> standard input has no line for "Password of xks"
+[exit 1]
+$ strongroom xks enable $PROXY --listen $ADDRESS:18443
 < wrong-password
 2> The HSM refused
 [exit 1]
