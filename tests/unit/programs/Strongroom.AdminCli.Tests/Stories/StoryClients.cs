@@ -19,7 +19,7 @@ namespace Strongroom.AdminCli.Tests.Stories;
 /// <summary>The clients with which a story sees a command's effect, as an application would. They use the deployment of <c>$STRONGROOM_DIR</c>.</summary>
 internal static class StoryClients
 {
-    public static string[] Names => ["kms", "vault", "login", "generate-key", "receive-logs"];
+    public static string[] Names => ["kms", "vault", "login", "generate-key", "destroy-key", "receive-logs"];
 
     private static Layout Layout => new(Story.Expand("$STRONGROOM_DIR"));
 
@@ -37,6 +37,7 @@ internal static class StoryClients
                         ["login", var pin] => UseHsmAsync(pin, label: null, Cka.Wrap, cancel),
                         ["generate-key", var pin, var label] => UseHsmAsync(pin, label, Cka.Wrap, cancel),
                         ["generate-key", var pin, var label, "encrypt"] => UseHsmAsync(pin, label, Cka.Encrypt, cancel),
+                        ["destroy-key", var pin, var reference] => DestroyKeyAsync(pin, reference, cancel),
                         ["receive-logs"] => ReceiveLogsAsync(cancel),
                         _ => throw new InvalidDataException($"Wrong arguments for {words[0]}."),
                     }
@@ -84,12 +85,11 @@ internal static class StoryClients
         }
     }
 
-    // Logs in as a crypto user. With a label, it also generates an AES key.
-    private static async Task<string> UseHsmAsync(string pin, string? label, ulong usage, CancellationToken cancel)
+    private static async Task<HsmClient> LoginAsync(string pin, CancellationToken cancel)
     {
         var clusters = new ClusterControl(Layout);
         var parts = pin.Split(':', 2);
-        await using var client = await UserLogin.LoginAsync(
+        return await UserLogin.LoginAsync(
             clusters,
             clusters.Find(null),
             Role.CryptoUser,
@@ -98,6 +98,20 @@ internal static class StoryClients
             Task.FromResult,
             cancel
         );
+    }
+
+    private static async Task<string> DestroyKeyAsync(string pin, string reference, CancellationToken cancel)
+    {
+        await using var client = await LoginAsync(pin, cancel);
+        await using var session = await client.OpenSessionAsync(readWrite: true, cancel);
+        await session.DestroyObjectAsync(Convert.ToUInt64(reference, 16), cancel);
+        return "destroyed";
+    }
+
+    // Logs in as a crypto user. With a label, it also generates an AES key.
+    private static async Task<string> UseHsmAsync(string pin, string? label, ulong usage, CancellationToken cancel)
+    {
+        await using var client = await LoginAsync(pin, cancel);
         if (label is null)
         {
             return "logged in";

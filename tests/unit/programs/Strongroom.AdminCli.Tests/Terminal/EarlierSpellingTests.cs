@@ -30,6 +30,7 @@ public sealed class EarlierSpellingTests
     [InlineData("backup --json --dir d list --from r", "backup list --json --dir d --repository r")]
     [InlineData("console --user enable", "console login --user enable")]
     [InlineData("console oidc --remove", "console oidc disable")]
+    [InlineData("console oidc --remove false --issuer i", "console oidc enable --issuer i")]
     [InlineData("console oidc --issuer i --remove true --role a=b", "console oidc disable")]
     [InlineData("console oidc --remove=false --issuer i --role:a=b", "console oidc enable --issuer i --group-role a=b")]
     [InlineData("console oidc --issuer --remove", "console oidc enable --issuer --remove")]
@@ -66,6 +67,7 @@ public sealed class EarlierSpellingTests
     [InlineData("hsm set-root-of-trust --root-of-trust tpm2 --hsm h", "root-of-trust set tpm2 --hsm h")]
     [InlineData("iam api --dir d enable", "iam enable --dir d")]
     [InlineData("kmip rename --name a --id i --name b", "kmip object rename i a b")]
+    [InlineData("kmip rename --name a --id i -- b", "kmip object rename i a b")]
     [InlineData("volume attach --file f --at d", "volume mount f d")]
     [InlineData("volume attach --at d --file f", "volume mount f d")]
     [InlineData("volume copy --to c --key k --file f", "volume copy f c --kms-key k")]
@@ -143,6 +145,23 @@ public sealed class EarlierSpellingTests
         });
 
     [Fact]
+    public void Help_for_scripts_names_the_present_commands_and_is_empty_without_earlier_spellings()
+    {
+        var split = EarlierSpelling.Describe(RealCommands.Root, "console oidc");
+
+        Assert.Contains("--remove  now `console oidc disable`\n", split, StringComparison.Ordinal);
+        Assert.Contains("  now `console oidc enable`\n", split, StringComparison.Ordinal);
+        Assert.Equal("", EarlierSpelling.Describe(RealCommands.Root, "version"));
+    }
+
+    [Theory]
+    [InlineData("iam")]
+    [InlineData("iam user create --xyzzy --help")]
+    [InlineData("help hsm zeroize --reason")]
+    public void Line_that_leads_to_a_help_is_not_refused(string typed) =>
+        Assert.False(TypedCommand.Refuse(RealCommands.Parse(typed.Split(' '))));
+
+    [Fact]
     public void Each_row_names_a_command_of_the_help_and_its_options() => Assert.All(EarlierSpelling.All, row =>
         {
             var command = RealCommands.Visible[row.Present];
@@ -153,6 +172,7 @@ public sealed class EarlierSpellingTests
 
     [Theory]
     [InlineData("backup --help", "backup")]
+    [InlineData("backup -?", "backup")]
     [InlineData("console oidc -h", "console oidc")]
     [InlineData("iam key --help", "iam access-key")]
     [InlineData("region --help", "backup repository")]

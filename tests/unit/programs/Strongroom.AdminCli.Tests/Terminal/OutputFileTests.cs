@@ -41,6 +41,29 @@ public sealed class OutputFileTests : IDisposable
         Assert.Empty(Directory.GetFiles(_folder.Path));
     }
 
+    [Fact]
+    public async Task Longer_draft_of_an_interrupted_command_is_replaced()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        Write("file.new", "the longer content of an earlier command");
+
+        await OutputFile.WriteAsync(Write("source", "content"), _folder["file"], cancel);
+
+        Assert.Equal("content", await File.ReadAllTextAsync(_folder["file"], cancel));
+    }
+
+    [Fact]
+    public async Task Draft_that_cannot_be_opened_is_refused_with_the_name_of_the_file()
+    {
+        Directory.CreateDirectory(_folder["file.new"]);
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
+            OutputFile.WriteAsync(Write("source", "content"), _folder["file"], TestContext.Current.CancellationToken)
+        );
+
+        Assert.StartsWith($"{_folder["file"]} can't be written: ", refusal.Message, StringComparison.Ordinal);
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private string Write(string name, string text)

@@ -20,6 +20,16 @@ public sealed class QuestionTests
     [InlineData("ye\n")]
     public void Decide_refuses_at_the_end_of_the_input(string typed) => Assert.Throws<RefusalException>(() => Decide(typed));
 
+    [Fact]
+    public void Decide_repeats_the_question_after_an_unclear_answer()
+    {
+        using var input = new StringReader("maybe\nno\n");
+        using var output = new StringWriter();
+
+        Assert.False(Question.Decide("Drill?", "No answer.", input, output));
+        Assert.Equal("Drill? [yes/no] Drill? [yes/no] ", output.ToString());
+    }
+
     private static bool Decide(string typed)
     {
         using var input = new StringReader(typed);

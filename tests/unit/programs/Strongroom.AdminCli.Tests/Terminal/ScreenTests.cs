@@ -43,8 +43,8 @@ public sealed class ScreenTests
     }
 
     [Theory]
-    [InlineData("xterm", "\rCopying [##########--------------------] 1/3\e[K\r\e[Knote\n\rCopying [------------------------------] 0/3\e[K\r\e[K")]
-    [InlineData("dumb", "note\n")]
+    [InlineData("xterm", "\rCopying [##########--------------------] 1/3\e[K\r\e[Knote\n\rCopying [------------------------------] 0/3\e[K\r\e[Kend\n")]
+    [InlineData("dumb", "note\nend\n")]
     public async Task Bar_on_a_terminal_is_erased_before_other_text_and_at_its_end(string terminal, string errors)
     {
         var printed = await Printed.OfAsync(() =>
@@ -56,6 +56,7 @@ public sealed class ScreenTests
             progress.Report(new(ProgressKind.Note, "note"));
             progress.Report(new(ProgressKind.Counted, "Copying", 0, 3));
             progress.Report(new(ProgressKind.Counted, "Copying", 3, 3));
+            Screen.Note("end");
             progress.Report(new(ProgressKind.StepEnded, ""));
         });
 
@@ -90,8 +91,23 @@ public sealed class ScreenTests
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(folder["log"]));
     }
 
+    [Fact]
+    public async Task Finished_step_is_shown_although_details_are_hidden()
+    {
+        using var folder = new TemporaryDirectory();
+
+        var printed = await Printed.OfAsync(() =>
+        {
+            using var transcript = new Transcript(folder["log"], showsDetails: false);
+            transcript.Finish("step");
+        });
+
+        Assert.Matches(@"\Aok step \([\d.,]+ s\)\z", printed.Text);
+    }
+
     [Theory]
     [InlineData("y\n", "True\n2> Go on? [y/N]")]
+    [InlineData("n\n", "False\n2> Go on? [y/N]")]
     [InlineData("\n", "False\n2> Go on? [y/N]")]
     [InlineData("ye\n", "False\n2> Go on? [y/N]")]
     [InlineData("yes or no\n", "False\n2> Go on? [y/N]")]

@@ -14,6 +14,7 @@ public sealed class TypedCommandTests
     [InlineData("iam user list --dir /srv", "iam user list --dir /srv")]
     [InlineData("unknown --dir /srv", "unknown --dir /srv")]
     [InlineData("status --dir", "status --dir")]
+    [InlineData("iam --dir", "iam --dir")]
     public void Arrange_moves_the_directory_behind_the_command(string typed, string arranged) =>
         Assert.Equal(arranged.Split(' '), TypedCommand.Arrange(Root, typed.Split(' ')));
 

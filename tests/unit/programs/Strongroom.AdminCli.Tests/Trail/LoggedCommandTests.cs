@@ -27,6 +27,7 @@ public sealed class LoggedCommandTests : IDisposable
     [Theory]
     [InlineData(Join, "Join", "join 10.0.0.1 --token …")]
     [InlineData("kms rotate", "KmsRotateKey", "kms rotate")]
+    [InlineData("user create a;b", "UserCreate", "user create 'a;b'")]
     [InlineData(
         "backup repository set r --s3-endpoint https://ann:pw@s3.test --region-key k",
         "BackupRegionStore",
@@ -44,6 +45,53 @@ public sealed class LoggedCommandTests : IDisposable
         Assert.Null(logged["errorCode"]);
         Assert.Null(logged["errorMessage"]);
         Assert.Equal($"the operator {logged["userIdentity"]!["invokedBy"]}", Requester.OfProcess);
+    }
+
+    [Fact]
+    public async Task Event_has_the_time_at_which_the_command_ended()
+    {
+        await File.WriteAllTextAsync(Site.DeploymentFile, "{}", TestContext.Current.CancellationToken);
+        using (var log = Begin(Join))
+        {
+            var later = TimeProvider.System.GetUtcNow().AddMilliseconds(1);
+            await Waiting.UntilAsync(() => TimeProvider.System.GetUtcNow() > later);
+            log.End(0);
+        }
+
+        var logged = Assert.Single(new CommandEvents(Site).Read()).Event;
+        Assert.True(string.CompareOrdinal($"{logged["eventTime"]}", $"{logged["additionalEventData"]!["began"]}") > 0);
+    }
+
+    [Fact]
+    public async Task Person_is_the_user_of_sudo_only_when_the_kernel_knows_no_login()
+    {
+        const string LoginId = "/proc/self/loginuid";
+        var hasLogin = File.Exists(LoginId) && File.ReadLines(LoginId).First() != $"{uint.MaxValue}";
+        var person = "";
+
+        await Printed.OfAsync(() =>
+        {
+            Environment.SetEnvironmentVariable("SUDO_USER", "user-of-sudo");
+            person = $"{Log(Join, log => log.End(0))["userIdentity"]!["invokedBy"]}";
+        });
+
+        Assert.Equal(!hasLogin, person == "user-of-sudo");
+    }
+
+    [Fact]
+    public void Long_texts_are_cut()
+    {
+        var text = new string('x', 8193);
+
+        var logged = Log($"iam user create {text}", log =>
+        {
+            log.Describe("CreateUser", text, new() { ["UserName"] = text });
+            log.End(0);
+        });
+
+        Assert.Equal(8192, $"{logged["additionalEventData"]!["command"]}".Length);
+        Assert.Equal(text[..8192], (string?)logged["recipientAccountId"]);
+        Assert.Equal(text[..8192], (string?)logged["requestParameters"]!["userName"]);
     }
 
     [Fact]

@@ -29,6 +29,7 @@ public sealed class TrailListTests : IDisposable
     [Theory]
     [InlineData("", 1, 50, @"Only the newest 50 matching calls are shown\. For more, add --lines N\.\n")]
     [InlineData("--lines 50", 1, 50, "")]
+    [InlineData("--lines 50 --since 2026-11-24", 1, 50, "")]
     [InlineData("--since 2026-11-24T12:02:00Z", 2, 49, "")]
     [InlineData("--since 2026-11-24T12:02:00Z --until 2026-11-24", 2, 49, "")]
     [InlineData("--since 2026-11-24T12:02:00Z --until 2026-11-24T12:05:00Z", 2, 3, "")]
@@ -69,6 +70,7 @@ public sealed class TrailListTests : IDisposable
     [InlineData("Decrypt", "")]
     [InlineData("describe-clusters", "")]
     [InlineData("DeleteKmipObject", "")]
+    [InlineData("KmipLocate", "")]
     [InlineData("Qqqqqqqq", "No call has the operation Qqqqqqqq.\n")]
     public async Task Only_an_unknown_operation_gets_a_warning(string operation, string warning) =>
         Assert.Equal(warning, (await Printed.RunAsync(_folder.Path, $"trail list --since 2026-11-24T12:02:00Z --operation {operation}")).Errors);

@@ -85,6 +85,7 @@ public sealed class VerifyTrailCommandTests
     }
 
     [Theory]
+    [InlineData("", "expired")]
     [InlineData("--keep-log-days 1", "expired")]
     [InlineData("--keep-log-days 36500", "deleted")]
     [InlineData("--keep-log-days 36500 --since 2020-01-02", "")]
@@ -107,6 +108,32 @@ public sealed class VerifyTrailCommandTests
             var report = JsonNode.Parse(printed.Results)!;
             Assert.Equal(causes, string.Join(' ', report["uncovered"]!.AsArray().Select(gap => $"{gap!["cause"]}")));
             Assert.False((bool)report["anchored"]!);
+        }
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("--since 2020-01-02", false)]
+    public async Task Changed_day_is_reported_only_when_it_is_in_the_period(string options, bool isReported)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var folder = new TemporaryDirectory();
+        var layout = new Layout(folder.Path);
+        layout.Create();
+        await File.WriteAllTextAsync(layout.DeploymentFile, """{"format": 1, "clusters": [], "hsms": []}""", cancel);
+        await File.WriteAllTextAsync(folder["root.crt"], SmallCa.Pem, cancel);
+        var trail = Directory.CreateDirectory(new TrailFolders(layout).Own).FullName;
+        string[] changed = ["""{"eventTime":"2020-01-01T12:00:00.000Z","eventName":"Sign","requestID":"1"}"""];
+        string[] later = [$$"""{"continues":"{{new string('1', 64)}}"}"""];
+        await File.WriteAllLinesAsync(Path.Combine(trail, "2020-01-01.0001.jsonl"), changed, cancel);
+        await File.WriteAllLinesAsync(Path.Combine(trail, "2020-01-02.0001.jsonl"), later, cancel);
+
+        foreach (var source in (string[])["", $"--folder {trail} --root root.crt"])
+        {
+            var printed = await Printed.RunAsync(folder.Path, $"trail verify --json {source} {options}");
+
+            var fault = $"{JsonNode.Parse(printed.Results)!["fault"]}";
+            Assert.Equal(isReported, fault.Contains("2020-01-01.0001.jsonl", StringComparison.Ordinal));
         }
     }
 

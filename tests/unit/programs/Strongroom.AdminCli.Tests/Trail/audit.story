@@ -36,3 +36,13 @@ $HSM audited GenerateKey $KEY CKR_OK
 $ strongroom audit list --result CKR_NOTHING $ADMIN
 2> CKR_NOTHING
 [exit 1]
+
+# A label also finds a key that was destroyed in the period. The other filters still apply.
+$ destroy-key audited:password1 $KEY
+$ strongroom audit list --hsm-key audited-key --operation DestroyObject $ADMIN
+$HSM audited DestroyObject $KEY CKR_OK
+2> which have or had the label: $KEY.
+! GenerateKey
+$ strongroom audit list --hsm-key audited-key --since 2099-01-01 $ADMIN
+2> no key has the label audited-key, or had it in this period.
+[exit 1]

@@ -24,6 +24,9 @@ DisableKey
 $ strongroom trail list --request-id $REQUEST --json
 "eventName":"Encrypt"
 ! DisableKey
+$ strongroom trail list --request-id $REQUEST --user admin
+Encrypt …$KEY ok $REQUEST alias/traced
+! No call
 $ strongroom trail list --kms-key $KEY --user traced
 ! Encrypt
 $ strongroom trail list --kms-key $KEY --until 2020-01-01
@@ -51,6 +54,7 @@ $ strongroom trail list --dir nowhere
 $ until strongroom trail list --operation create-user --json
 "userName":"traced"
 strongroom iam user create traced
+! No call has the operation
 $ until strongroom trail list --operation DeleteUser --failures --json
 CommandFailed
 ! iam user delete nobody-at-all
@@ -71,6 +75,9 @@ $ strongroom trail verify
 calls of … in $STRONGROOM_DIR/trail are as they were written
 $ strongroom trail verify --since soon
 2> --since: soon is not a time.
+[exit 1]
+$ strongroom trail verify --dir nowhere
+2> has no deployment.
 [exit 1]
 $ strongroom trail verify --keep-log-days 0
 2> --keep-log-days must be from 1 to 36500.
@@ -111,6 +118,13 @@ $ strongroom trail verify --folder copy --root $SAFE/owner-root.crt --keep-log-d
 2> would look the same, because no --head was given.
 $ strongroom trail verify --folder copy --root $SAFE/zoe.key
 2> zoe.key has no certificate.
+[exit 1]
+$ cat > broken.crt
+< -----BEGIN CERTIFICATE-----
+< AAAA
+< -----END CERTIFICATE-----
+$ strongroom trail verify --folder copy --root broken.crt --head head.json
+2> Cannot read broken.crt
 [exit 1]
 $ echo '{}' > head.json
 $ strongroom trail verify --folder copy --root $SAFE/owner-root.crt --head head.json

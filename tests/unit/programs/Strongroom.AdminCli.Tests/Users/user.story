@@ -31,6 +31,14 @@ $ strongroom user create carl --password-file eve $ADMIN --as alice --as-passwor
 $ strongroom user create carl $ADMINS
 2> standard input has no line for "New password of carl"
 [exit 1]
+$ strongroom user create carl $ADMINS
+< -----BEGIN CERTIFICATE-----
+2> The new password or passphrase from standard input is refused
+[exit 1]
+$ echo '# a comment, and no secret' > comment
+$ strongroom user change-password bob --password-file comment $ADMINS
+2> The new password or passphrase from comment is refused
+[exit 1]
 $ strongroom user list
 ! carl
 
@@ -68,8 +76,38 @@ $ strongroom user delete bob --new-owner heir $ADMINS
 2> heir can use objects with the same label or id as these
 2> The application bob has other credentials, which still work: the access key $KEY_OF_BOB
 ok deleted the crypto-user bob; heir has got 1 key or other object
+! the wrong one: … heir can use objects
 $ strongroom app show heir $ADMIN
 key-of-bob heir 0
+
+# The admins see a conflict before they approve. A conflict that arises while they sign is shown too.
+$ strongroom user create leaver --password-file $PASSWORD $ADMINS
+$ generate-key leaver:password1 key-of-bob
+$ strongroom user delete leaver --new-owner heir --approval leaver.token $ADMIN &
+2> heir can use objects with the same label or id as these…'key-of-bob'
+2> When leaver.token is signed
+$ generate-key leaver:password1 late-key
+$ generate-key heir:password1 late-key
+$ login leaver:wrong-password
+[exit 1]
+$ login leaver:wrong-password
+[exit 1]
+$ login leaver:wrong-password
+[exit 1]
+$ login leaver:wrong-password
+[exit 1]
+$ login leaver:wrong-password
+[exit 1]
+$ strongroom user list
+leaver crypto-user yes
+$ strongroom approve leaver.token --key $SAFE/alice.key --yes
+$ strongroom approve leaver.token --key $SAFE/admin.key --yes
+$ wait
+<
+2> When leaver.token is signed
+2> heir can use objects with the same label or id as these…'late-key'
+ok deleted the crypto-user leaver; heir has got 2 keys and other objects
+
 $ strongroom user change-password eve --role auditor --password-file $PASSWORD $ADMINS
 ok changed the password of the auditor eve
 ! other credentials
