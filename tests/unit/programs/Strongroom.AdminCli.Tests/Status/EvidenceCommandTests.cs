@@ -42,4 +42,15 @@ public sealed class EvidenceCommandTests
         Assert.Contains($"\nok {Wrote} {folder.Path}\n", complete.Text, StringComparison.Ordinal);
         Assert.EndsWith("verify-logs.py", complete.Text, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task Commands_that_verify_quote_a_folder_with_a_space()
+    {
+        var report = new EvidenceReport("cluster-a", new(null, DateTimeOffset.UnixEpoch), default, [], []);
+
+        var printed = await Printed.WithCodeAsync(() => EvidenceCommand.Show(report, "/my evidence"));
+
+        Assert.Contains("$ bash '/my evidence/verify.sh' ", printed.Text, StringComparison.Ordinal);
+        Assert.Contains("$ python3 '/my evidence/verify-logs.py' ", printed.Text, StringComparison.Ordinal);
+    }
 }

@@ -36,4 +36,16 @@ public sealed class ReadyCommandTests
         Assert.StartsWith($"not ready: {locked.Name} is sealed", usual.Results, StringComparison.Ordinal);
         Assert.Equal("ready", (await Printed.RunAsync(machine.Layout.Root, "ready --container")).Text);
     }
+
+    [Fact]
+    public async Task Container_is_not_ready_while_no_hsm_is_active()
+    {
+        await using var machine = new AnsweringMachine();
+        var locked = machine.Add("passphrase", HsmState.Sealed);
+
+        var printed = await Printed.RunAsync(machine.Layout.Root, "ready --container");
+
+        Assert.Equal(1, printed.Code);
+        Assert.StartsWith($"not ready: {locked.Name} is sealed", printed.Results, StringComparison.Ordinal);
+    }
 }

@@ -6,6 +6,7 @@ using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
 using Strongroom.Metrics;
 
 namespace Strongroom.AdminCli.Tests.Status;
@@ -300,5 +301,62 @@ public sealed class StatusTablesTests
             """,
             (await Printed.OfAsync(() => FindingText.Show(findings, Screen.Line))).Text
         );
+    }
+
+    [Theory]
+    [InlineData("", ": no port", ": no key")]
+    [InlineData("endpoint", "", ": no key")]
+    [InlineData("vault", ": no port", "")]
+    public async Task Only_the_server_that_a_finding_explains_loses_its_cause(string name, string one, string two)
+    {
+        var status = new DeploymentStatus("/srv", 1, [])
+        {
+            Endpoint = new("https://a", "xx-west-1", false, "no port"),
+            Kms = new("cluster-a", true, "3 keys; first; second"),
+            Servers = [new("vault", false, "no key")],
+        };
+        Finding[] findings = [new(FindingKind.HsmSealed, "hsm-a", ""), new(FindingKind.KmsFailing, name, "")];
+
+        var printed = await Printed.OfAsync(() => StatusTables.Show(status, new(findings)));
+
+        Assert.Equal(
+            $"""
+            /srv: supervisor 1
+            AWS endpoint: https://a, region xx-west-1; not serving{one}
+            KMS: 3 keys in the HSMs of cluster-a; first; second
+            vault: not serving{two}
+            """,
+            printed.Text
+        );
+    }
+
+    [Fact]
+    public async Task Own_machine_shows_the_present_state_of_its_hsm_and_no_hsm_is_listed_twice()
+    {
+        var earlier = new MachineState("1.2.3", MachineState.Active, MachineState.Ok, "", false, null, false);
+        ObservedMachine[] machines =
+        [
+            new(new("one", "a", "10.0.0.1", "", "") { Hsms = [Locked.Hsm] }, earlier, "leader") { IsOwn = true },
+            new(new("two", "c", "10.0.0.3", "", "") { Hsms = ["hsm-c"] }, earlier, "voter"),
+        ];
+        var status = new DeploymentStatus("/srv", 1, [Locked])
+        {
+            Machines = MachinesStatus.Of(machines, 0, null),
+            Elsewhere = Whole.Elsewhere,
+        };
+
+        var text = (await Printed.OfAsync(() => StatusTables.Show(status, new([])))).Text;
+
+        Assert.Contains("\none a 10.0.0.1 leader sealed ok\n", text, StringComparison.Ordinal);
+        Assert.Contains("on other machines zone state address\nhsm-d ", text, StringComparison.Ordinal);
+        Assert.Equal("sealed", PrintedStatus.Of(status, new([])).Machines!.Machines[0].Hsm);
+    }
+
+    [Fact]
+    public void Json_does_not_call_a_warning_a_fault()
+    {
+        var printed = PrintedFinding.Of(new(FindingKind.LimitNear, "subject", "text", "step"));
+
+        Assert.Equal(new PrintedFinding("text", "step", false, "limit-near", "warning", "subject", null), printed);
     }
 }

@@ -37,6 +37,9 @@ $ strongroom evidence create --out evidence --since 2020-01-01 $ADMIN
 wrote the evidence of $CLUSTER from 2020-01-01
 2> The KMS's keys were not examined.
 $ grep -l alice evidence/evidence.html
+$ grep -c 'The health of the machines was not read' evidence/evidence.json
+0
+[exit 1]
 $ strongroom evidence create --out early --until 2020-01-01 $ADMIN
 wrote the evidence of $CLUSTER from the beginning of the logs to 2020-01-02 00:00:00 UTC to
 $ strongroom evidence create --out evidence $ADMIN
@@ -68,6 +71,17 @@ $ kms CreateKey
 $ strongroom evidence create --out remote --bundle $SAFE/cluster.bundle --kms --dir nowhere $ADMIN
 wrote the evidence of $CLUSTER
 ! were not examined
+
+# Another address may be that of a restored copy, so the bundle's endpoint is not asked.
+$ echo '{"accounts": {"*": {"rotate_within_days": 30}}}' > rules.json
+$ strongroom evidence create --out copy --bundle $SAFE/cluster.bundle --address $HSM_ADDRESS --rules rules.json $ADMIN
+incomplete: wrote the evidence of $CLUSTER
+2> Give a bundle that names an endpoint, without --address.
+2> The rules for accounts were not checked.
+[exit 2]
+$ strongroom evidence create --out refused --address $HSM_ADDRESS
+2> No bundle names the cluster.
+[exit 1]
 
 $ strongroom statsu
 2> Did you mean: strongroom status

@@ -12,6 +12,7 @@ public sealed class LogCopyTests
     [InlineData(true, "log", "<4>")]
     [InlineData(false, "log", "")]
     [InlineData(false, "removed/log", "")]
+    [InlineData(false, ".", "")]
     public void Line_goes_to_the_output_and_without_its_priority_to_the_file(bool isJournal, string file, string priority)
     {
         using var folder = new TemporaryDirectory();
@@ -35,5 +36,13 @@ public sealed class LogCopyTests
 
         Assert.Equal($"{priority}{Line}.after", output.ToString());
         Assert.Equal(file == "log" ? Line + "." : "", string.Concat(Directory.GetFiles(folder.Path).Select(File.ReadAllText)));
+    }
+
+    [Fact]
+    public void Nothing_is_copied_when_standard_output_is_the_file()
+    {
+        using var copy = LogCopy.Begin(new FileInfo("/proc/self/fd/1").LinkTarget!, isJournal: false);
+
+        Assert.Null(copy);
     }
 }

@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.AdminCli.Tests.Hsms;
+using Strongroom.AdminCli.Tests.Procedures;
 using Strongroom.Deployment.Processes;
 using Strongroom.Wire;
 
@@ -69,6 +71,53 @@ public sealed class ServiceUnsealingTests
             var message = new byte[1024];
             var receiving = systemd.ReceiveAsync(message.AsMemory(), Cancel).AsTask();
             return Encoding.UTF8.GetString(message, 0, await receiving.WaitAsync(Waiting.Limit, Cancel));
+        }
+    }
+
+    // Kubernetes gives the service a credential, but does not listen.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Service_logs_a_failed_attempt_and_is_not_ready_during_an_attempt(bool listens)
+    {
+        await using var machine = new AnsweringMachine();
+        using var programs = new ScriptedPrograms();
+        using var stop = new CancellationTokenSource();
+        using var systemd = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+        systemd.Bind(new UnixDomainSocketEndPoint(machine.PathOf("notify")));
+        var hsm = machine.Add("passphrase", HsmState.Sealed);
+        await programs.AddAsync("bash", listens ? "exec /bin/sleep 600" : "echo no TPM >&2; exit 1");
+        await File.WriteAllTextAsync(machine.PathOf("passphrase"), "words\n", Cancel);
+        var variables = new Dictionary<string, string>
+        {
+            ["NOTIFY_SOCKET"] = listens ? machine.PathOf("notify") : "",
+            ["CREDENTIALS_DIRECTORY"] = Path.GetDirectoryName(machine.PathOf("passphrase"))!,
+        };
+        var log = new ConcurrentQueue<string>();
+        var environment = new Systemd(name => variables.GetValueOrDefault(name));
+        var service = new ServiceStart(machine.Layout, environment, new SiteLog("service", log));
+
+        var running = service.RunAsync(stop.Token);
+        try
+        {
+            await Waiting.UntilAsync(() => running.IsCompleted || (listens ? programs.Calls is not "" : !log.IsEmpty));
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await running.WaitAsync(Waiting.Limit, Cancel);
+        }
+
+        if (listens)
+        {
+            var message = new byte[1024];
+            var receiving = systemd.ReceiveAsync(message.AsMemory(), Cancel).AsTask();
+            var length = await receiving.WaitAsync(Waiting.Limit, Cancel);
+            Assert.Equal("READY=1\nSTATUS=stopping", Encoding.UTF8.GetString(message, 0, length));
+        }
+        else
+        {
+            Assert.Matches($"{hsm.Name} was not unsealed .*: no TPM", string.Join('\n', log));
         }
     }
 

@@ -1,9 +1,15 @@
+using System.Net;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.AdminCli.Tests.Clusters;
 using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.AdminCli.Tests.Hsms;
 using Strongroom.AdminCli.Tests.Terminal;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Tests.Supervision;
@@ -103,5 +109,39 @@ public sealed class SupervisorCommandsTests
 
         Assert.StartsWith("There is no endpoint for AWS's clients: ", printed.Errors, StringComparison.Ordinal);
         Assert.Contains(hsm.Name, printed.Results, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Up_starts_an_endpoint_without_hsms()
+    {
+        await using var machine = new AnsweringMachine();
+        new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+
+        var printed = await Printed.RunAsync(machine.Layout.Root, "up");
+
+        Assert.Equal(0, printed.Code);
+        Assert.Contains("AWS endpoint: https://", printed.Results, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Up_fails_when_an_hsm_keeps_ending()
+    {
+        const string Hsm = "hsm-aaaaaaaaaaa";
+        using var folder = new IdleFolder();
+        var record = new HsmRecord(Hsm, AnsweringMachine.ClusterName, "127.0.0.2", "file", "a");
+        var cluster = new DeployedCluster(record.Cluster, "NON_FIPS", default);
+        Directory.CreateDirectory(folder.Layout.Hsm(record.Id));
+        Directory.CreateDirectory(folder.Layout.Cluster(cluster.Id));
+        DeploymentFile.Change(folder.Layout, deployment => deployment with { Clusters = [cluster], Hsms = [record] });
+        using var pidFile = PidFile.TryTake(folder.Layout, TimeProvider.System);
+        ChildReport[][] reports = [.. Enumerable.Range(1, 100).Select(Report)];
+        await using var supervisor = new ScriptedChildren(folder.Layout.SupervisorSocket, reports);
+
+        var printed = await Printed.RunAsync(folder.Layout.Root, "up");
+
+        Assert.Equal(1, printed.Code);
+        Assert.Contains($"\n{Hsm} {record.Cluster} down ", printed.Text, StringComparison.Ordinal);
+
+        static ChildReport[] Report(int request) => [new(Hsm, ChildState.Waiting, 0, 3 * request, "broken")];
     }
 }

@@ -27,4 +27,21 @@ public sealed class TerminalHsmCommandsTests
         Assert.Equal($"secret|a b|--state a b {option}--passphrase-stdin\n", output);
         Assert.Equal(SecretSource.File, new TerminalHsmCommands(folder["the passphrase"]).Source);
     }
+
+    [Fact]
+    public async Task Program_starts_when_its_path_has_an_equals_sign()
+    {
+        using var folder = new TemporaryDirectory();
+        Directory.CreateDirectory(folder["a=b"]);
+        File.CreateSymbolicLink(folder["a=b/sh"], "/bin/sh");
+        await File.WriteAllTextAsync(folder["passphrase"], "secret\n", Cancel);
+        await File.WriteAllTextAsync(folder["create"], """read -r line; echo "$line|$*" """, Cancel);
+        var start = TerminalHsmCommands.FromFile(["create"], folder["passphrase"]);
+        start.ArgumentList[2] = folder["a=b/sh"];
+        start.WorkingDirectory = folder.Path;
+
+        var (_, output, _) = await ChildProcess.CaptureAsync(start, input: default, Cancel);
+
+        Assert.Equal("secret|--passphrase-stdin\n", output);
+    }
 }

@@ -97,6 +97,34 @@ public sealed class UnsealCommandTests : IAsyncDisposable
         Assert.StartsWith("No HSM is sealed.\n", printed.Results, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Hsm_that_is_down_does_not_keep_the_others_sealed()
+    {
+        var down = _machine.Add("passphrase");
+        down.Stop();
+        var waiting = AddSealed("passphrase");
+        _machine.ReportsHsms = false;
+        _machine.OnCommand = () => true;
+
+        var printed = await UnsealAsync("");
+
+        Assert.Equal((1, $"unseal --state {waiting.Folder} True"), (printed.Code, _machine.Commands));
+        Assert.Contains($"{down.Name} is down: it is not started", printed.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Restore_elsewhere_needs_no_confirmation_when_no_hsm_is_sealed()
+    {
+        var hsm = _machine.Add("passphrase", HsmState.Initialized);
+        var files = new HsmClusterFiles(_machine.Layout, hsm.Deployed.Id);
+        files.WriteStrangers(["backup-abcdefghijk", "hsm-zzzzzzzzzzz"]);
+
+        var printed = await UnsealAsync("", "no\n");
+
+        Assert.Equal(0, printed.Code);
+        Assert.DoesNotContain("Unseal anyway?", printed.Errors, StringComparison.Ordinal);
+    }
+
     private AnsweringHsm AddSealed(string root, string? set = null)
     {
         var hsm = _machine.Add(root, HsmState.Sealed);

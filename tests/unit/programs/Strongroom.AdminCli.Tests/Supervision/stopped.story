@@ -10,6 +10,9 @@ $ strongroom serve extra
 $ strongroom serve --part console extra
 2> Unknown argument 'extra'.
 [exit 1]
+$ strongroom serve --part machine-port extra
+2> The port needs an address, a certificate and a key.
+[exit 1]
 $ strongroom unseal
 2> There is no HSM in $PWD/empty.
 [exit 1]

@@ -41,6 +41,10 @@ public sealed class AdminCredentialsInputTests
         "alice has a second factor: also sign the SHA-256 of 'remove hsm-abcdefghijk' with its key",
         "approve alice.signature --as alice --key alice.key --text 'remove hsm-abcdefghijk'"
     )]
+    [InlineData(
+        "alice has a second factor: also sign the SHA-256 of 'remove hsm-abcdefghijk' with its key",
+        "Then repeat the command with --as-signature-file alice=alice.signature"
+    )]
     public void NextStepAfter_says_how_to_add_missing_approvals(string cause, string advice)
     {
         var refused = new HsmRefusedException("RemoveHsm", 0x200, cause);
@@ -87,6 +91,41 @@ public sealed class AdminCredentialsInputTests
         AdminCredentialsInput.Wipe(read);
 
         Assert.Equal("0000 0000", string.Join(' ', read.Select(word => Convert.ToHexString(word.Password.Span))));
+    }
+
+    [Fact]
+    public void NextStepAfter_has_no_advice_for_other_refusals()
+    {
+        var command = new RootCommand();
+        Array.ForEach(AdminCredentialsInput.Options, command.Add);
+
+        Assert.Null(AdminCredentialsInput.NextStepAfter(new("RemoveHsm", 0x200, "cause"), command.Parse([])));
+    }
+
+    [Fact]
+    public void Read_refuses_more_password_files_than_admins()
+    {
+        string[] files = ["--as-password-file", "1", "--as-password-file", "2"];
+
+        var refusal = Assert.Throws<RefusalException>(() => Read(files));
+
+        Assert.Equal("The command names 1 admin and 2 password files.", refusal.Message);
+    }
+
+    [Fact]
+    public void Read_refuses_a_share_of_a_later_admin_and_leaves_it_to_be_wiped()
+    {
+        var command = new RootCommand();
+        Array.ForEach(AdminCredentialsInput.Options, command.Add);
+        var parsed = command.Parse("--as ann --as bob");
+        List<WireAdminWord> credentials = [];
+
+        Assert.Throws<RefusalException>(() => AdminCredentialsInput.Read(parsed, credentials, Answer));
+
+        Assert.Equal("ann password |bob # Strongroom key share ", string.Join('|', credentials.Select(Describe)));
+
+        static byte[] Answer(string name, string? file) =>
+            Encoding.UTF8.GetBytes(file ?? (name == "ann" ? "password" : "# Strongroom key share"));
     }
 
     private static string Describe(WireAdminWord word)

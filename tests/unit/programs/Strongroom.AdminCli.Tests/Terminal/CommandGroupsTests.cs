@@ -30,5 +30,15 @@ public sealed class CommandGroupsTests
         Assert.All(lines, line => Assert.InRange(line.Length, 0, 80));
     }
 
+    [Fact]
+    public void Only_the_usual_list_is_replaced()
+    {
+        var help = CommandGroups.Arrange("Usage\nCommands:\n  former\n", Commands, isForTerminal: true);
+
+        Assert.StartsWith("Usage\nCommands:\n  quickstart  Try ", help, StringComparison.Ordinal);
+        Assert.DoesNotContain("former", help, StringComparison.Ordinal);
+        Assert.EndsWith("\n  strongroom help COMMAND\n\n", help, StringComparison.Ordinal);
+    }
+
     private static string[] List(bool isForTerminal) => CommandGroups.Arrange("Commands:\n  usual\n", Commands, isForTerminal).Split("\n\n")[0].Split('\n');
 }

@@ -37,4 +37,7 @@ public sealed class ResultsTests
         Assert.Equal(text, (await PrintAsync("status")).Text);
         (await PrintAsync("status --json")).AssertJson(json);
     }
+
+    [Fact]
+    public void List_uses_the_given_separator() => Assert.Equal("a b", Cell.List(["a", "b"], " ").Text);
 }
