@@ -28,6 +28,9 @@ $ strongroom apply wanted.json
 - take the prices, in EUR
 ! ok
 [exit 1]
+$ strongroom apply wanted.json --yes --wait --approval unused.token
+2> --wait is for a request that other admins approve.
+[exit 1]
 $ strongroom apply wanted.json
 ? yes
 ok take the prices

@@ -21,6 +21,8 @@ public sealed class RepeatedApprovalTests
         Left = "The request waits.",
         ByFile = "Nothing was changed: the input ended before the approvals were complete.";
 
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
     [Theory]
     [InlineData("operation", "", Left)]
     [InlineData("operation", "--wait", Done)]
@@ -60,6 +62,54 @@ public sealed class RepeatedApprovalTests
         Assert.Equal(Left, await RunAsync("job", "", ["same", "same"]));
     }
 
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("--as ann", true)]
+    [InlineData("--as-password-file file", true)]
+    [InlineData("--as ann --as bob", false)]
+    [InlineData("--as ann --approval file", false)]
+    [InlineData("--as ann --as-signature-file ann=file", false)]
+    public async Task Requester_logs_in_only_as_the_single_admin_with_a_password(string line, bool logsIn)
+    {
+        using var folder = new IdleFolder();
+        using var approvals = new CommandApprovals(IdleFolder.Parse($"user delete dora {line}"));
+
+        var failure = await Record.ExceptionAsync(() => approvals.ProveRequesterAsync(Cancel));
+
+        // A login fails here, because the folder has no cluster.
+        Assert.Equal(logsIn ? $"There is no cluster in {folder.Layout.Root}." : null, failure?.Message);
+    }
+
+    [Theory]
+    [InlineData(true, "--as ann", true)]
+    [InlineData(false, "--as ann", false)]
+    [InlineData(true, "--as-password-file file", false)]
+    [InlineData(true, "--approval file", false)]
+    public void Approvals_are_typed_only_on_a_terminal_and_without_files(bool hasTerminal, string line, bool areTyped)
+    {
+        using var folder = new IdleFolder();
+        StoryProcess.SetTerminal(hasTerminal ? "" : null);
+        using var approvals = new CommandApprovals(IdleFolder.Parse($"user delete dora {line}"));
+
+        Assert.Equal(areTyped, approvals.AreTyped);
+    }
+
+    [Fact]
+    public async Task Token_file_is_offered_when_no_hsm_can_open_a_request()
+    {
+        using var folder = new IdleFolder();
+        var parsed = IdleFolder.Parse("user delete dora --as ann");
+        using var credentials = new TypedCredentials(parsed, _ => null);
+        var cluster = new DeployedCluster("cluster-aaaaaaaaaaa", "FIPS", DateTimeOffset.UnixEpoch);
+        var approver = new RequestApprover(parsed, cluster, credentials);
+        var change = new ApprovedChange(ApprovedOperation.DeleteUser, "dora", Role.CryptoUser);
+
+        var refusal = await approver.LeaveRequestAsync(3, QuorumService.User, change, Cancel);
+
+        Assert.Equal("3 admins must approve this. To get a file for them to sign, run:", refusal.Message);
+        Assert.EndsWith(" dora --as ann --approval approval.token", refusal.Remedy, StringComparison.Ordinal);
+    }
+
     // Returns the results and the refusal. The work waits once for each of the operations.
     private static async Task<string> RunAsync(string work, string line, string[] operations, bool waitsOnTerminal = false, bool hasTerminal = false)
     {
@@ -73,6 +123,7 @@ public sealed class RepeatedApprovalTests
             WaitsOnTerminal = waitsOnTerminal,
         };
         Queue<string> awaited = new(operations);
+        Queue<string> pipe = new(["input"]);
 
         var printed = await PrintedPart.OfAsync(folder.Layout.Root, cancel =>
         {
@@ -91,6 +142,8 @@ public sealed class RepeatedApprovalTests
 
         Task WorkAsync()
         {
+            // A pipe can be read only once, so repeated work must get the input of its first run.
+            Assert.Equal("input", RepeatedInput.Read("text", "pipe", _ => pipe.Dequeue()));
             if (awaited.TryDequeue(out var operation))
             {
                 throw PendingRequests.Waiting("request waits", new WirePendingRequest(1, "id", 1, operation, "", "", "", 0, false));

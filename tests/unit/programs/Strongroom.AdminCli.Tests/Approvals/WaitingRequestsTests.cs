@@ -52,7 +52,7 @@ public sealed class WaitingRequestsTests
         using var folder = new TemporaryDirectory();
         var challenge = new byte[32];
         var value = System.Security.Cryptography.SHA256.HashData(challenge);
-        var operation = new ApprovalRequest("cluster-a", "hsm-a", QuorumService.KeyUsage, Role.CryptoUser, "ann\e", 5);
+        var operation = new ApprovalRequest("cluster-a\e", "hsm-a\e", QuorumService.KeyUsage, Role.CryptoUser, "ann\e", 5);
 
         Assert.Equal(
             $"bob approves the request with the code {OperationTexts.Code(Request.Acts)} in cluster-a:\nfirst?\nsecond",
@@ -68,7 +68,7 @@ public sealed class WaitingRequestsTests
             StringComparison.Ordinal
         );
         Assert.Equal(
-            "bob approves one operation:\noperation one use of the key 0x0000000000000005\nrequested by crypto-user ann?\ncluster cluster-a, on hsm-a",
+            "bob approves one operation:\noperation one use of the key 0x0000000000000005\nrequested by crypto-user ann?\ncluster cluster-a?, on hsm-a?",
             (await Printed.OfAsync(() => new SigningRequest("file", value, operation, isRegistration: false).Show("bob"))).Text
         );
 

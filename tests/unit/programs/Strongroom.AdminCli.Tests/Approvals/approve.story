@@ -30,6 +30,9 @@ $ strongroom approve --key $SAFE/alice.key --reject $CODE --ceremony $SAFE
 $ strongroom approve --key lonely.key --client-cert client.crt
 2> There is no $PWD/cluster.bundle, which names the cluster.
 [exit 1]
+$ strongroom approve --key $SAFE/alice.key --client-key client.key
+2> --client-key needs --client-cert.
+[exit 1]
 $ strongroom approve --key $SAFE/alice.key --bundle missing.bundle
 2> missing.bundle
 [exit 1]
@@ -57,8 +60,11 @@ $ strongroom approve --key $SAFE/alice.key
 $ strongroom approve --key $SAFE/alice.key --request $CODE
 ok alice has approved request
 waits
+! identity CAs
+! No request waits
 $ strongroom approve --key $SAFE/alice.key
 No request waits for alice in $CLUSTER.
+! (code $CODE) is approved
 $ strongroom user create dora --password-file $PASSWORD $ADMIN
 [exit 1]
 
@@ -117,6 +123,18 @@ ok alice has rejected request
 $ strongroom approve --key $SAFE/alice.key --reject $HAL
 code $HAL, approved by alice
 
+# On a terminal, an admin confirms the request. The identity CAs sign nothing unless the request asks for it.
+$ strongroom user create jon --password-file $PASSWORD $ADMIN
+2> code {CODE})
+[exit 1]
+$ strongroom approve --key $SAFE/alice.key --ceremony $SAFE
+? yes
+code $CODE
+ok alice has approved request
+! certified
+$ strongroom approve --key $SAFE/alice.key --reject $CODE
+code $CODE, approved by alice
+
 # With --wait, the command ends when the request is approved.
 $ strongroom user delete dora --wait $ADMINS
 2> --wait is for a request that other admins approve.
@@ -142,4 +160,10 @@ $ strongroom kms server delete other $ADMIN
 [exit 1]
 $ strongroom kms partner delete other $ADMIN
 2> There is no partner other.
+[exit 1]
+
+# A computer without a deployment needs a bundle.
+$ export STRONGROOM_DIR=$PWD/nowhere
+$ strongroom approve --key mine.key --as admin
+2> There is no $PWD/cluster.bundle, which names the cluster.
 [exit 1]

@@ -3,6 +3,8 @@ $ strongroom iam user create guarded
 $ strongroom setting set approve-rights on $ADMINS
 $ until strongroom iam access-key create --user guarded $ADMIN
 2> code {CODE})
+2> Each admin runs on their own computer
+! The HSM refused
 [exit 1]
 $ strongroom approve --key $SAFE/alice.key --request $CODE
 user/guarded to enabled, requested by the admin admin
@@ -16,8 +18,17 @@ $ strongroom iam access-key enable $KEY --approval key.token $ADMIN
 [exit 1]
 $ strongroom iam access-key enable $KEY $ADMINS
 ok enabled $KEY
+2> Request … in $CLUSTER, code
 $ strongroom iam access-key list
 $KEY guarded $ACCOUNT … active
+$ strongroom app create guarded-job --out job.bundle $ADMINS
+has the credentials of guarded-job
+2> Request … in $CLUSTER, code
 $ strongroom setting set approve-rights off $ADMINS
 $ until strongroom iam enable
+$ strongroom iam disable
+$ strongroom app delete guarded-job --yes
+
+# Without the setting, nobody logs in.
+$ strongroom iam enable --as nobody
 $ strongroom iam disable

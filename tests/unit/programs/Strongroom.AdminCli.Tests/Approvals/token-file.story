@@ -28,9 +28,11 @@ ok alice has signed user.token
 
 # This file is for a request that the HSM has opened. One signature is not enough.
 $ strongroom setting set auto-join on --approval setting.token $ADMIN &
+2> setting.token is for request … with the code {CODE}.
+2> approve setting.token --as NAME --key NAME.key
 2> When setting.token is signed
 $ strongroom approve setting.token --key $SAFE/alice.key --yes
-alice approves the request with the code {CODE} in $CLUSTER
+alice approves the request with the code $CODE in $CLUSTER
 auto-join
 $ wait
 <

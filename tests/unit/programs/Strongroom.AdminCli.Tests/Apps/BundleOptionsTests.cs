@@ -50,4 +50,21 @@ public sealed class BundleOptionsTests
         Assert.Equal(stored, string.Join(' ', Bundle.Read(folder["file"]).Hsms));
         Assert.Equal(hasNote, printed.Errors.Contains("is unchanged", StringComparison.Ordinal));
     }
+
+    [Fact]
+    public async Task File_that_cannot_be_updated_gets_only_a_note()
+    {
+        using var folder = new TemporaryDirectory();
+        var file = folder["file"];
+        new Bundle(1, "cluster-abcdefghijk", new string('a', 64), SmallCa.Pem, ["127.0.0.1:2223"]).Write(file);
+        var original = Bundle.Read(file);
+        var moved = original with { Hsms = ["127.0.0.2:2223"] };
+        var parsed = RealCommands.Root.Parse("connect file");
+        await using var heldLock = new FileStream(file, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
+
+        var printed = await Printed.OfAsync(() => BundleOptions.Update(parsed, file, original, moved));
+
+        Assert.Equal(0, printed.Code);
+        Assert.StartsWith($"2> {file} keeps its old addresses and keys:", printed.Text, StringComparison.Ordinal);
+    }
 }

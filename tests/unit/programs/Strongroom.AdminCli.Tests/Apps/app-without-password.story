@@ -52,3 +52,23 @@ $ strongroom app create zoe --kms-only --out zoe.bundle
 2> An admin or an auditor is also named zoe.
 $ strongroom app delete zoe --yes
 ok deleted the IAM user zoe
+
+# Each command works in the cluster that --cluster names.
+$ strongroom app list --cluster cluster-zzzzzzzzzzz
+2> There is no cluster cluster-zzzzzzzzzzz
+[exit 1]
+$ strongroom app show no-job --cluster cluster-zzzzzzzzzzz
+2> There is no cluster cluster-zzzzzzzzzzz
+[exit 1]
+$ strongroom app create no-job --out no.bundle --cluster cluster-zzzzzzzzzzz
+2> There is no cluster cluster-zzzzzzzzzzz
+[exit 1]
+$ strongroom app revoke no-job --cluster cluster-zzzzzzzzzzz
+2> There is no cluster cluster-zzzzzzzzzzz
+[exit 1]
+$ strongroom app delete no-job --cluster cluster-zzzzzzzzzzz
+2> There is no cluster cluster-zzzzzzzzzzz
+[exit 1]
+$ strongroom bundle create --out no.bundle --cluster cluster-zzzzzzzzzzz
+2> There is no cluster cluster-zzzzzzzzzzz
+[exit 1]

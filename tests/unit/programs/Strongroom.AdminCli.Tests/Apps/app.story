@@ -142,11 +142,16 @@ $ strongroom connect second.bundle --dir client
 2> The bundle is stale: the cluster refuses its password for web.
 [exit 1]
 $ strongroom app show web $ADMIN
+password web revoked
 2> `app revoke` ended all credentials of that time.
+$ until strongroom trail list --operation AppRevoke --json
+"userName":"web"
 
 $ strongroom app delete web $ADMINS
 2> Nothing was deleted: web owns 1 of the cluster's keys
 [exit 1]
+$ until strongroom trail list --operation AppDelete --failures --json
+"userName":"web"
 $ strongroom app delete web --new-owner web $ADMINS
 2> web can't be its own new owner.
 [exit 1]

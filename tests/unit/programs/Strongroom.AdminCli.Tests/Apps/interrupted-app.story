@@ -11,9 +11,25 @@ $ test -e again.bundle.new
 $ sed 's/"drafted:./"drafted:%/' first.bundle > wrong.bundle.new
 $ strongroom app create drafted --out wrong.bundle $ADMINS
 2> There is already a user drafted.
+! may already have its new password
 [exit 1]
 $ test -e wrong.bundle.new
 [exit 1]
+
+# If the password works but the access key can't be added, only FILE.new has that password.
+$ sed 's/"AKIA..../"AKIAZZZZ/' first.bundle > half.bundle.new
+$ strongroom app create drafted --out half.bundle $ADMINS
+2> drafted may already have its new password, which only $PWD/half.bundle.new contains.
+[exit 1]
+$ test -e half.bundle.new
+
+# A revocation is unfinished until the admins have approved the end of the password.
+$ strongroom app revoke drafted $ADMIN
+2> 2 admins must approve this
+[exit 1]
+$ strongroom app show drafted $ADMIN
+password drafted active
+2> `app revoke` did not finish, so repeat it.
 
 # Revoked credentials are never used again.
 $ strongroom app revoke drafted $ADMINS
@@ -21,6 +37,9 @@ $ cp first.bundle revoked.bundle.new
 $ strongroom app rotate drafted --out revoked.bundle $ADMINS
 $ grep -Ff credentials revoked.bundle
 [exit 1]
+$ strongroom app show drafted $ADMIN
+password drafted active
+! app revoke
 $ strongroom user delete drafted $ADMINS
 2> The application drafted has other credentials, which still work
 2> app delete --dir $STRONGROOM_DIR drafted

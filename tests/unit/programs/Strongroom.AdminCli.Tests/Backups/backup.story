@@ -21,6 +21,9 @@ $ strongroom backup create --out file --region xx-central-1
 $ strongroom backup create --region west
 2> 'west' is not a region
 [exit 1]
+$ strongroom backup create --cluster cluster-zzzzzzzzzzz
+2> There is no cluster cluster-zzzzzzzzzzz
+[exit 1]
 $ strongroom backup create --out answers.json
 2> already exists, and is not overwritten.
 [exit 1]
@@ -31,6 +34,7 @@ For a real restore, leave out --drill.
 2> Only the HSM's root.key opens it.
 $ strongroom backup create --out cluster.backup --without-kms --json
 "file": "$PWD/cluster.backup"
+! ok
 ! To try it
 $ head -qn 1 whole.backup cluster.backup
 strongroom-backup 3 $CLUSTER

@@ -58,6 +58,21 @@ $ strongroom join $FIRST --token $TOKEN --zone b --fips-module password --fips-c
 [exit 1]
 $ strongroom approve --key safe/alice.key --request $CODE
 The admin who has the identity CAs adds --ceremony FOLDER.
+
+# The admins' bundle now has the new machine. An admin who has approved is asked again only to certify.
+$ grep $MACHINE_ADDRESS:2223 safe/cluster.bundle
+$ strongroom approve --key safe/alice.key
+No request waits for alice
+$ strongroom approve --key safe/alice.key --ceremony safe
+code $CODE, approved by alice
+2> Nothing was approved
+[exit 1]
+$ cp -r safe strangers && rm -f strangers/owner-root.crt
+$ openssl req -x509 -new -key safe/zoe.key -subj /CN=strangers -out strangers/owner-root.crt
+$ strongroom approve --key safe/zoe.key --request $CODE --ceremony strangers
+2> $PWD/strangers has the identity CAs of another cluster.
+! has approved
+[exit 1]
 $ strongroom approve --key safe/zoe.key --request $CODE --ceremony safe
 the identity CAs have certified its HSM
 $ strongroom join $FIRST --token $TOKEN --zone b --machine b --address $MACHINE_ADDRESS --no-wait
@@ -110,7 +125,9 @@ $ strongroom join $FIRST --token $TOKEN --zone c --machine c --address $MACHINE_
 2> (code {CODE})
 [exit 1]
 $ strongroom approve --key safe/alice.key --request $CODE
-$ strongroom approve --key safe/zoe.key --request $CODE --ceremony safe
+$ echo 'the passphrase of the CAs' > phrase && cp -r safe locked
+$ openssl pkcs8 -topk8 -iter 1000 -in safe/owner-root.key -passout file:phrase -out locked/owner-root.key
+$ strongroom approve --key safe/zoe.key --request $CODE --ceremony locked --ceremony-passphrase-file phrase
 $ strongroom join $FIRST --token $TOKEN --zone c --machine c --address $MACHINE_ADDRESS --no-wait
 $ power-off a
 $ strongroom machine recover $ADMINS
