@@ -1,3 +1,4 @@
+using System.IO.Pipes;
 using System.Text;
 using Strongroom.AdminCli.Tests.Clusters;
 using Strongroom.AdminCli.Tests.CommandOptions;
@@ -23,12 +24,15 @@ public sealed class SupervisorLaunchTests
 
         // This shell runs the product's script with a script in the place of `strongroom`.
         await programs.AddAsync("bash", "script=$2; shift 3; exec /bin/bash -c \"$script\" supervisor \"$@\"");
-        await programs.AddAsync("supervisor", "echo \"$* $(umask) $(pwd)\"; echo failed >&2");
+        using var pipe = new AnonymousPipeServerStream(PipeDirection.Out, HandleInheritability.Inheritable);
+        var leak = $"[ -p /proc/$$/fd/{pipe.GetClientHandleAsString()} ] && echo inherited a descriptor";
+        await programs.AddAsync("supervisor", $"echo \"$* $(umask) $(pwd)\"; {leak}; echo failed >&2");
         await File.WriteAllTextAsync(folder.Layout.SupervisorLog, "earlier\n", Cancel);
         var control = new SupervisorControl(folder.Layout);
 
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => control.StartAsync(Cancel));
 
+        pipe.DisposeLocalCopyOfClientHandle();
         Assert.EndsWith($":\nearlier\nsupervise --dir {folder.Layout.Root} 0077 /\nfailed", refusal.Message);
     }
 

@@ -5,7 +5,9 @@ using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Files;
+using Strongroom.Manage.Tests.Deployment.Processes;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk;
 
@@ -139,6 +141,27 @@ public sealed class FolderMoveTests : IDisposable
         new FolderMove(layout).FollowWithPrograms();
 
         Assert.Equal(files["kms/kms.json"], File.ReadAllText(Path.Combine(layout.Root, "kms/kms.json")));
+    }
+
+    [Theory]
+    [InlineData(false, "new")]
+    [InlineData(true, "old")]
+    public async Task Supervisor_corrects_the_paths_and_starts_even_when_that_fails(bool fails, string expectedFolder)
+    {
+        var (layout, log) = (new Layout(_folder["new"]), new LoggedLines());
+        Write(layout, Files(new(_folder["old"]), "store.db"));
+        if (fails)
+        {
+            Directory.CreateDirectory(Path.Combine(layout.Root, "move.lock"));
+        }
+
+        var supervisor = new Supervisor(layout, new TestClock(), log) { IsEmbedded = true };
+        Assert.True(await supervisor.RunUntilAsync(new CancellationToken(canceled: true)));
+
+        var file = Path.Combine(layout.Root, "kms/kms.json");
+        var text = await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken);
+        Assert.Equal(Files(new(_folder[expectedFolder]), "store.db")["kms/kms.json"], text);
+        Assert.Equal(fails, log.Lines.Any(line => line.Contains("this folder was moved", StringComparison.Ordinal)));
     }
 
     private static Dictionary<string, string> Files(Layout layout, string store)

@@ -21,6 +21,9 @@ public sealed class EtcdUserTests : EmptyDeployment
 
         Assert.Equal(Guest.Id, EtcdUser.Find(named));
         Assert.Equal(["serve", "--part", "etcd", "--dir", Layout.Root, "--"], applied.StandIn!.Skip(1));
+        Assert.Equal(InstalledPrograms.Strongroom, applied.StandIn![0]);
+        Assert.Equal(Environment.GetEnvironmentVariable("PATH"), applied.Environment.GetValueOrDefault("PATH"));
+        Assert.Equal(named.EtcdUserName, EtcdUser.ApplyToTemporary(named, Etcd).Environment[EtcdUser.Variable]);
         Assert.Equal(named.EtcdUserName, applied.Environment[EtcdUser.Variable]);
         Assert.Same(Etcd, EtcdUser.Apply(Named(""), Etcd));
         Assert.Null(EtcdUser.Find(Layout));
@@ -37,6 +40,16 @@ public sealed class EtcdUserTests : EmptyDeployment
         using var launcher = new UnixSocketServer(LauncherUnit.OfEtcd(Layout).SocketPath, backlog: 4);
 
         Assert.Equal($"{UnixUser.Own}", EtcdUser.ApplyToTemporary(Layout, Etcd).Environment[EtcdUser.Variable]);
+    }
+
+    [Fact]
+    public void Member_runs_as_the_owner_when_its_folder_cannot_be_shared()
+    {
+        Directory.CreateSymbolicLink(At($"clusters/{ClusterB}"), Layout.Customer);
+        var named = Named($"{Guest.Id}");
+
+        Assert.Null(EtcdUser.Find(named));
+        Assert.Same(Etcd, EtcdUser.Apply(named, Etcd));
     }
 
     private Layout Named(string user) => new(Layout.Root) { EtcdUserName = user };

@@ -1,5 +1,6 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Processes;
 
@@ -34,8 +35,12 @@ public sealed class HsmLauncherTests : IDisposable
     [Fact]
     public void Commands_of_the_hsm_inherit_no_variable()
     {
-        var variables = HsmProgram.StartInfo(["unseal"]).Environment;
+        var start = HsmProgram.StartInfo(["unseal"]);
+        var variables = start.Environment;
 
+        Assert.Equal((InstalledPrograms.Hsm, "unseal"), (start.FileName, Assert.Single(start.ArgumentList)));
+        Assert.Equal(SystemPrograms.SearchPath, variables["PATH"]);
+        Assert.Equal("C", variables["LANG"]);
         Assert.Equal(HsmLauncher.CleanEnvironment().Keys.Order(), variables.Keys.Order());
         Assert.Equal("0", variables["DOTNET_EnableDiagnostics"]);
     }

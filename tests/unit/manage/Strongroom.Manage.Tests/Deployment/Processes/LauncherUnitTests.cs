@@ -25,4 +25,15 @@ public sealed class LauncherUnitTests
 
         Assert.All(variables.Split(' '), variable => Assert.Equal((true, isOfLibraries), (servers.Gets(variable), etcd.Gets(variable))));
     }
+
+    [Fact]
+    public void Each_unit_runs_only_its_own_parts_and_listens_in_its_own_folder()
+    {
+        var layout = new Layout("/d");
+
+        Assert.Equal($"servers console: {layout.Servers}/launcher.sock", Describe(LauncherUnit.OfServers(layout)));
+        Assert.Equal($"etcd machine-port: {layout.OfEtcdUser}/launcher.sock", Describe(LauncherUnit.OfEtcd(layout)));
+
+        static string Describe(LauncherUnit unit) => $"{string.Join(' ', unit.Parts)}: {unit.SocketPath}";
+    }
 }

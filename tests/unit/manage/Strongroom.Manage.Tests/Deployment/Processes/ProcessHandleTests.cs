@@ -59,4 +59,23 @@ public sealed class ProcessHandleTests : EmptyDeployment
 
         Assert.Equal(Environment.ProcessId, found?.Id);
     }
+
+    [Fact]
+    public void Command_that_names_the_folder_of_an_hsm_is_not_taken_for_the_hsm()
+    {
+        var program = HsmLauncher.Program(Layout, First.Id);
+        using var command = new NamedShell("strongroom", program.Identity);
+
+        Assert.Null(program.Find());
+    }
+
+    [Fact]
+    public void Process_does_not_find_itself()
+    {
+        var own = File.ReadAllText("/proc/self/cmdline").Split('\0');
+
+        using var found = ProcessHandle.Running(Path.GetFileName(own[0]), own[1..^1]);
+
+        Assert.NotEqual(Environment.ProcessId, found?.Id);
+    }
 }

@@ -26,4 +26,20 @@ public sealed class RootCallerTests
             return Task.FromResult(request == RootRequest.StartService);
         }
     }
+
+    [Fact]
+    public async Task Command_ends_even_when_one_of_its_children_keeps_the_pipes_open()
+    {
+        // The child ends when the pipe for answers is closed.
+        const string Script = $$"""
+            read -r requests answers <<<"${{RootCaller.Variable}}"
+            read -r <&"$answers" &
+            exit 3
+            """;
+
+        var start = new ProcessStartInfo("/bin/bash", ["-c", Script]);
+        var running = RootCaller.RunAsync(start, _ => Task.FromResult(true));
+
+        Assert.Equal(3, await running.WaitAsync(Waiting.Limit, TestContext.Current.CancellationToken));
+    }
 }

@@ -21,6 +21,8 @@ public sealed class ServiceUnitTests
     [InlineData("/backups", false)]
     [InlineData("/etcd-backups", false)]
     [InlineData("/etc", true)]
+    [InlineData("/boot/backups", true)]
+    [InlineData("/efi", true)]
     [InlineData("/usr/local/backups", true)]
     [InlineData("/home/alice/backups", true)]
     [InlineData("/tmp", true)]
@@ -43,12 +45,37 @@ public sealed class ServiceUnitTests
         Assert.Contains($"can't read {hidden}", Assert.Throws<RefusalException>(() => ServiceUnit.Lend(layout, [key, hidden])).Message);
         Assert.Equal(key, lent.Find(key));
 
-        ServiceUnit.Lend(layout, [key]);
+        await File.WriteAllTextAsync(hidden, "now readable", TestContext.Current.CancellationToken);
+        ServiceUnit.Lend(layout, [key, hidden]);
         Assert.NotEqual(key, lent.Find(key));
+        Assert.NotEqual(hidden, lent.Find(hidden));
+    }
+
+    [Fact]
+    public async Task Supervisor_can_read_but_not_write_a_read_only_folder()
+    {
+        using var machine = new MachineFolder();
+        var (layout, folder) = (machine.Layout, machine.PathOf("read-only"));
+        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        await using var supervisor = new ScriptedSupervisor(layout.SupervisorSocket);
+
+        Assert.True(ServiceUnit.CanRead(layout, folder));
+        Assert.Equal(Environment.IsPrivilegedProcess, ServiceUnit.CanWrite(layout, folder));
+    }
+
+    [Fact]
+    public void Folder_outside_var_lib_has_no_service()
+    {
+        var layout = new Layout("/srv/strongroom");
+
+        Assert.Null(ServiceUnit.Installed(layout));
+        Assert.Null(ServiceUnit.Enabled(layout));
     }
 
     [Theory]
     [InlineData("/root/key", "/root/")]
+    [InlineData("/home/alice/key", "/home/")]
+    [InlineData("/tmp/key", "/tmp/")]
     [InlineData("/var/tmp/key", "/var/tmp/")]
     [InlineData("/run/user/1000/key", "/run/user/")]
     [InlineData("/etc/strongroom/key", null)]

@@ -74,6 +74,7 @@ public sealed class SupervisedProcessTests : IDisposable
         var third = process.Report;
         Assert.Equal((ChildState.Waiting, 3, BackOff.First), (third.State, third.Starts, first));
         Assert.True(second > first);
+        Assert.Equal(0, third.Pid);
         Assert.Equal("ended with exit code 7; last line: no luck", third.Cause);
         Assert.Equal(["no luck", "no luck", "no luck"], Log().Split('\n', StringSplitOptions.RemoveEmptyEntries));
         await StopAsync(run);
@@ -102,7 +103,7 @@ public sealed class SupervisedProcessTests : IDisposable
 
         await StopAsync(run);
 
-        Assert.Equal(ChildState.Stopped, process.Report.State);
+        Assert.Equal((ChildState.Stopped, 0, ""), (process.Report.State, process.Report.Pid, process.Report.Cause));
         Assert.False(Directory.Exists($"/proc/{running.Pid}"));
     }
 
@@ -169,7 +170,7 @@ public sealed class SupervisedProcessTests : IDisposable
     {
         var clock = new TestClock();
         var (obstacle, preparations) = ((string?)"no disk", 0);
-        var program = Shell("exec sleep 1000") with { FindObstacle = () => obstacle, Prepare = _ => Task.FromResult(++preparations) };
+        var program = Shell("exec sleep 1000") with { FindObstacle = () => obstacle, Prepare = PrepareAsync };
         var process = new SupervisedProcess(program, clock, NullLogger.Instance);
         var run = process.RunAsync(_stop.Token);
 
@@ -186,6 +187,13 @@ public sealed class SupervisedProcessTests : IDisposable
             return run.IsCompleted;
         });
         Assert.Equal(1, preparations);
+
+        Task PrepareAsync(CancellationToken cancel)
+        {
+            Assert.Equal(_stop.Token, cancel);
+            preparations++;
+            return Task.CompletedTask;
+        }
     }
 
     [Theory]
@@ -313,6 +321,65 @@ public sealed class SupervisedProcessTests : IDisposable
             clock.Advance(++attempts <= 3 ? BackOff.Healthy : TimeSpan.Zero);
             return "no disk";
         }
+    }
+
+    [Theory]
+    [InlineData("log")]
+    [InlineData("missing/log")]
+    public async Task Cause_has_no_line_of_an_earlier_run_and_needs_no_log(string log)
+    {
+        await File.WriteAllTextAsync(_folder["log"], "earlier\n", TestContext.Current.CancellationToken);
+
+        Assert.Equal("ended with exit code 0", await RunOnceAsync(Shell("exit 0") with { LogFile = _folder[log] }));
+    }
+
+    [Fact]
+    public async Task Program_gets_no_variable_of_the_starting_shell()
+    {
+        await RunOnceAsync(Shell("") with { File = "/usr/bin/env", Arguments = [] });
+
+        Assert.DoesNotContain(Log().Split('\n'), line => line.Split('=')[0] is "PWD" or "OLDPWD" or "SHLVL" or "_");
+    }
+
+    [Theory]
+    [InlineData(false, "x ended with exit code 0; starting it again in 0 s")]
+    [InlineData(true, "x is not started again: it ended with exit code 0")]
+    public async Task Log_tells_each_start_and_why_the_program_has_ended(bool staysEnded, string line)
+    {
+        var log = new LoggedLines();
+        var program = Shell("exit 0") with { StaysEndedAfterSuccess = staysEnded };
+        var run = new SupervisedProcess(program, new TestClock(), log).RunAsync(_stop.Token);
+
+        // The second line is the last one of a program that stays ended. The other program pauses after two runs.
+        await Waiting.UntilAsync(() => log.Lines.Count >= (staysEnded ? 2 : 4));
+        await StopAsync(run);
+
+        string[] lines = [.. log.Lines];
+        Assert.StartsWith("x started as process ", lines[0], StringComparison.Ordinal);
+        Assert.Equal((line, "x stopped"), (lines[1], lines[^1]));
+    }
+
+    [Fact]
+    public async Task Log_tells_that_a_program_was_taken_over_and_had_to_be_killed()
+    {
+        using var deaf = new NamedShell("sh", [_folder.Path], onTerm: "");
+        var (clock, log) = (new TestClock(), new LoggedLines());
+        var run = new SupervisedProcess(Shell("exit 0"), clock, log).RunAsync(_stop.Token);
+
+        await _stop.CancelAsync();
+        await Waiting.UntilAsync(() =>
+        {
+            clock.Advance(SupervisedProcess.StopWithin);
+            return run.IsCompleted;
+        });
+
+        string[] expected =
+        [
+            $"x is already running as process {deaf.Id}; taking it over",
+            $"x (process {deaf.Id}) did not end within 10 s of SIGTERM and is killed",
+            "x stopped",
+        ];
+        Assert.Equal(expected, log.Lines.ToArray());
     }
 
     // Returns how the program has ended.

@@ -30,4 +30,20 @@ public sealed class UnixUserTests : IDisposable
         Assert.Null(ServersUser.Find(_machine.Layout, ""));
         Assert.Null(ServersUser.Find(_machine.Layout, null));
     }
+
+    [Fact]
+    public void Users_are_found_by_their_names_and_by_the_names_of_their_services()
+    {
+        var entries = File.ReadAllLines("/etc/passwd").Select(line => line.Split(':'));
+        foreach (var fields in entries.Where(entry => entry.Length == 7).DistinctBy(entry => entry[0]))
+        {
+            var (name, id) = (fields[0], fields[2]);
+            Assert.Equal(id, $"{UnixUser.Named(name)}");
+            Assert.Equal(name, ServiceUnit.FindUser(name.Replace('-', '@')));
+            if (id != $"{UnixUser.Own}")
+            {
+                Assert.Equal(id, $"{UnixUser.RequireOther(_machine.Layout, "USER", name)}");
+            }
+        }
+    }
 }

@@ -22,4 +22,12 @@ public sealed class UserCommandTests : EmptyDeployment
 
         Assert.Equal(128 + 15, await running.WaitAsync(Waiting.Limit, Cancel));
     }
+
+    [Fact]
+    public async Task Command_does_not_run_when_its_variables_cannot_be_set()
+    {
+        Put("env", "false\n");
+
+        Assert.Equal(1, await UserCommand.RunAsync(Layout, ["/bin/sh", "-c", "exit 42"], Cancel));
+    }
 }

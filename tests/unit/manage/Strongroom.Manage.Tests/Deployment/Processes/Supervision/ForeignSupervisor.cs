@@ -23,7 +23,7 @@ internal sealed class ForeignSupervisor : IDisposable
     private readonly Process _process;
 
     /// <param name="child">The name of the only program that it reports.</param>
-    public ForeignSupervisor(MachineFolder machine, string version, string child)
+    public ForeignSupervisor(MachineFolder machine, string? version, string child)
     {
         var perl = SystemPrograms.Find("perl");
         Assert.SkipWhen(perl is null, "perl is not installed");

@@ -130,11 +130,12 @@ public sealed class SupervisorControlTests : IDisposable
         using var ofLeaving = new NamedShell("strongroom-hsm", HsmLauncher.Program(_machine.Layout, leaving.Id).Arguments);
         using var ofStaying = new NamedShell("strongroom-hsm", HsmLauncher.Program(_machine.Layout, staying.Id).Arguments);
         using var servers = new NamedShell("strongroom", ["serve", "--dir", _machine.Layout.Root]);
+        using var etcd = new NamedShell("etcd", ["--data-dir", AddOwnEtcdData()]);
 
         await Control.DropAsync([leaving.Hsm], Cancel);
 
         Assert.Equal(0, await ofLeaving.ExitCodeAsync());
-        Assert.True(ofStaying.IsRunning && servers.IsRunning);
+        Assert.True(ofStaying.IsRunning && servers.IsRunning && etcd.IsRunning);
     }
 
     [Fact]
@@ -208,6 +209,8 @@ public sealed class SupervisorControlTests : IDisposable
     [InlineData("renew", "updated", "are of the former supervisor")]
     [InlineData("renew", "updated", "never served")]
     [InlineData("renew", "updated", "endpoint starts late")]
+    [InlineData("renew", "updated", "endpoint is deleted")]
+    [InlineData("renew", "updated", "answer late")]
     public async Task Replacement_of_the_supervisor_waits_for_servers_that_served_before(string command, string program, string scenario)
     {
         // The pid file names a copy of `sleep` whose file is deleted. A program counts as moved if it was started with an absolute path.
@@ -230,15 +233,21 @@ public sealed class SupervisorControlTests : IDisposable
 
             // The servers also report a KMS that the deployment does not have. It must not be awaited.
             ChildState State() => Serve() ? ChildState.Running : ChildState.Waiting;
-            bool IsUnreported() => scenario == "endpoint starts late" && IsInOutage();
+            bool IsUnreported() => (scenario is "endpoint starts late" or "endpoint is deleted") && IsInOutage();
             servers.Children = () => IsUnreported() ? [Waits("kms")] : [Waits("kms"), Waits("endpoint") with { State = State() }];
-            var endpoint = new EndpointFiles(_machine.Layout);
-            endpoint.CreateFolder();
-            endpoint.Write(new(1, "127.0.0.1", 2226, "xx-central-1", PlainHttp: true));
+            var report = servers.Children;
+            servers.Children = () => scenario == "answer late" && IsInOutage() ? throw new IOException() : report();
+            if (scenario != "endpoint is deleted")
+            {
+                var endpoint = new EndpointFiles(_machine.Layout);
+                endpoint.CreateFolder();
+                endpoint.Write(new(1, "127.0.0.1", 2226, "xx-central-1", PlainHttp: true));
+            }
+
             var control = new SupervisorControl(_machine.Layout, clock);
 
             var replacing = command == "start" ? control.StartAsync(Cancel) : control.RenewIfOutdatedAsync(Cancel);
-            if (scenario != "never served")
+            if (scenario is not ("never served" or "endpoint is deleted"))
             {
                 await clock.NextWaitAsync();
                 clock.Advance(TimeSpan.FromSeconds(59));
@@ -251,6 +260,8 @@ public sealed class SupervisorControlTests : IDisposable
             var failure = await Record.ExceptionAsync(() => replacing.WaitAsync(Waiting.Limit, Cancel));
             Assert.Equal(scenario == "stay down" ? typeof(RefusalException) : null, failure?.GetType());
             Assert.True(failure is null || failure.Message.EndsWith("endpoint: ended", StringComparison.Ordinal));
+            var status = $"strongroom status --dir {_machine.Layout.Root}";
+            Assert.Equal(failure is null ? null : status, (failure as RefusalException)?.Remedy);
             Assert.Equal(command == "renew", supervisor.Verbs.Contains(SupervisorVerb.Renew));
         }
         finally
@@ -345,6 +356,94 @@ public sealed class SupervisorControlTests : IDisposable
         Assert.Equal(NamedShell.Killed, await program.ExitCodeAsync());
         await AdvanceUntilAsync(clock, restarting);
         await restarting;
+    }
+
+    [Fact]
+    public async Task Restart_gives_an_answering_program_more_time_and_waits_for_its_next_start()
+    {
+        using var program = new NamedShell("program", [], onTerm: "");
+        await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
+        supervisor.Children = () => [new("one", ChildState.Running, program.Id, 1, "")];
+        var clock = new TestClock();
+
+        var restarting = new SupervisorControl(_machine.Layout, clock).RestartAsync("one", Cancel);
+        await clock.NextWaitAsync();
+        clock.Advance(TimeSpan.FromSeconds(24));
+        await clock.NextWaitAsync();
+
+        // If the program had got SIGKILL before this signal, its exit code would show that.
+        await ChildProcess.RunAsync(new ProcessStartInfo("/bin/sh", ["-c", $"kill -USR1 {program.Id}"]), Cancel);
+        Assert.NotEqual(NamedShell.Killed, await program.ExitCodeAsync());
+        Assert.False(restarting.IsCompleted);
+        supervisor.Children = () => [Waits("one") with { Starts = 2 }];
+        await AdvanceUntilAsync(clock, restarting);
+        await restarting;
+    }
+
+    [Fact]
+    public async Task Restart_ensures_a_supervisor_again_when_a_report_gets_no_answer()
+    {
+        using var program = new NamedShell("program", []);
+        await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
+        ChildReport[] Report() => [new("one", ChildState.Running, program.Id, supervisor.Verbs.Count, "")];
+        supervisor.Children = () => supervisor.Verbs.Count == 2 ? throw new IOException() : Report();
+
+        await Control.RestartAsync("one", Cancel);
+
+        Assert.Equal([SupervisorVerb.Reload, SupervisorVerb.Report, SupervisorVerb.Reload], supervisor.Verbs);
+    }
+
+    [Fact]
+    public async Task Stop_reports_success_when_only_an_hsm_or_only_etcd_was_left()
+    {
+        var program = HsmLauncher.Program(_machine.Layout, _machine.AddHsm().Id);
+        using var hsm = new NamedShell("strongroom-hsm", program.Arguments);
+        Assert.True(await Control.StopAsync(Cancel));
+
+        using var etcd = new NamedShell("etcd", ["--data-dir", AddOwnEtcdData()]);
+        Assert.True(await Control.StopAsync(Cancel));
+
+        Assert.Equal((0, NamedShell.Killed), (await hsm.ExitCodeAsync(), await etcd.ExitCodeAsync()));
+    }
+
+    [Fact]
+    public async Task Cancelled_stop_does_not_kill_the_supervisor()
+    {
+        using var stop = new CancellationTokenSource();
+        using var deaf = new NamedShell("strongroom", ["supervise", "--dir", _machine.Layout.Root], onTerm: "");
+        var clock = new TestClock();
+
+        var stopping = new SupervisorControl(_machine.Layout, clock).StopAsync(stop.Token);
+        Assert.True(await clock.NextWaitAsync() > 2 * SupervisedProcess.StopWithin);
+        await stop.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => stopping.WaitAsync(Waiting.Limit, Cancel));
+        Assert.True(deaf.IsRunning);
+    }
+
+    [Theory]
+    [InlineData("stop")]
+    [InlineData("drop")]
+    public async Task Command_is_refused_when_the_holder_of_the_lock_never_answers(string command)
+    {
+        using var pidFile = PidFile.TryTake(_machine.Layout, TimeProvider.System);
+        var clock = new TestClock();
+        var control = new SupervisorControl(_machine.Layout, clock);
+
+        var running = command == "stop" ? control.StopAsync(Cancel) : control.DropAsync(["one", "two"], Cancel);
+        await AdvanceUntilAsync(clock, running, stepSeconds: 61);
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => running);
+        var ofStop = $"does not answer. It may be process {Environment.ProcessId}.";
+        Assert.EndsWith(command == "stop" ? ofStop : "one, two: not stopped within 25 s.", refusal.Message);
+    }
+
+    // Returns the data folder of a member.
+    private string AddOwnEtcdData()
+    {
+        var data = Path.Combine(_machine.Layout.Cluster(_machine.Cluster.Id), "etcd", "etcd-a");
+        Directory.CreateDirectory(data);
+        return data;
     }
 
     private static Task AdvanceUntilAsync(TestClock clock, Task work, double stepSeconds = 10, Func<bool>? after = null) =>

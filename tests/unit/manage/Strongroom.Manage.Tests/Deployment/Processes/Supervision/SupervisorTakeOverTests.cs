@@ -1,5 +1,7 @@
+using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Processes.UserSeparation;
@@ -44,8 +46,9 @@ public sealed class SupervisorTakeOverTests : IDisposable
 
     [Theory]
     [InlineData("0.2.0", "hsm", "Stop it first: ")]
+    [InlineData(null, "hsm", "Stop it first: ")]
     [InlineData("99.0.0", "servers", "Use the programs in that folder.")]
-    public async Task Supervisor_that_cannot_be_replaced_keeps_running(string version, string child, string remedy)
+    public async Task Supervisor_that_cannot_be_replaced_keeps_running(string? version, string child, string remedy)
     {
         using var pidFile = PidFile.TryTake(_machine.Layout, TimeProvider.System);
         using var foreign = new ForeignSupervisor(_machine, version, child);
@@ -53,7 +56,8 @@ public sealed class SupervisorTakeOverTests : IDisposable
         var refusal = await Control.TakeOverAsync(Cancel);
 
         var folder = Path.GetDirectoryName(ProcFiles.FindProgram(foreign.Id));
-        var text = $"Version {version} in {folder} still runs {_machine.Layout.Root}, not {InstalledPrograms.Version}.";
+        var shown = version ?? "0.1.0";
+        var text = $"Version {shown} in {folder} still runs {_machine.Layout.Root}, not {InstalledPrograms.Version}.";
         Assert.NotNull(refusal);
         Assert.Equal(text, refusal.Message);
         Assert.StartsWith(remedy, refusal.Remedy, StringComparison.Ordinal);
@@ -95,5 +99,85 @@ public sealed class SupervisorTakeOverTests : IDisposable
         File.Delete(foreign.Program);
 
         Assert.Equal("supervisor", Assert.Single(await processes.FindAsync(Cancel)).Name);
+    }
+
+    [Theory]
+    [InlineData("0.2.0", "hsm", false)]
+    [InlineData("0.11.0", "servers", true)]
+    public async Task Renewal_kills_no_release_that_renews_itself_or_whose_hsms_would_end(
+        string version,
+        string child,
+        bool isAwaited
+    )
+    {
+        using var foreign = new ForeignSupervisor(_machine, version, child);
+        File.Delete(foreign.Program);
+        var clock = new TestClock();
+
+        var failure = await FinishAsync(clock, new SupervisorControl(_machine.Layout, clock).RenewAsync(Cancel));
+
+        Assert.Equal(isAwaited, failure.Contains("did not restart", StringComparison.Ordinal));
+        Assert.True(foreign.IsRunning);
+    }
+
+    [Theory]
+    [InlineData("start")]
+    [InlineData("renew")]
+    public async Task Supervisor_whose_program_is_gone_is_replaced_first(string command)
+    {
+        using var pidFile = PidFile.TryTake(_machine.Layout, TimeProvider.System);
+        using var foreign = new ForeignSupervisor(_machine, InstalledPrograms.Version, "servers");
+        await File.WriteAllTextAsync(_machine.Layout.PidFile, $"{foreign.Id}\n", Cancel);
+        File.Delete(foreign.Program);
+
+        var running = command == "start" ? Control.StartAsync(Cancel) : Control.RenewAsync(Cancel);
+
+        Assert.Equal(NamedShell.Killed, await foreign.ExitCodeAsync());
+        await using var next = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
+        await running;
+        Assert.Contains(SupervisorVerb.Reload, next.Verbs);
+    }
+
+    [Fact]
+    public async Task Stop_finds_a_supervisor_by_its_socket_and_sends_SIGTERM()
+    {
+        using var foreign = new ForeignSupervisor(_machine, InstalledPrograms.Version, "servers");
+
+        Assert.True(await Control.StopAsync(Cancel));
+
+        Assert.Equal(128 + 15, await foreign.ExitCodeAsync());
+    }
+
+    [Theory]
+    [InlineData(false, "did not start")]
+    [InlineData(true, "leaving: not stopped")]
+    public async Task Drop_restarts_a_release_that_cannot_stop_an_hsm_except_in_development(bool isDev, string message)
+    {
+        // While this lock is held, the product starts no supervisor. So the restart fails after the stop.
+        using var pidFile = PidFile.TryTake(_machine.Layout, TimeProvider.System);
+        using var foreign = new ForeignSupervisor(_machine, "0.2.0", "leaving");
+        if (isDev)
+        {
+            DevelopmentRecord.Default.Write(_machine.Layout);
+        }
+
+        var clock = new TestClock();
+        var dropping = new SupervisorControl(_machine.Layout, clock).DropAsync(["leaving"], Cancel);
+        await clock.NextWaitAsync();
+
+        Assert.Contains(message, await FinishAsync(clock, dropping), StringComparison.Ordinal);
+        Assert.Equal(isDev, foreign.IsRunning);
+    }
+
+    // Lets time pass until the work ends. Returns the message of its refusal, or an empty text.
+    private static async Task<string> FinishAsync(TestClock clock, Task work)
+    {
+        await Waiting.UntilAsync(() =>
+        {
+            clock.Advance(TimeSpan.FromSeconds(61));
+            return work.IsCompleted;
+        });
+        var failure = await Record.ExceptionAsync(() => work);
+        return failure is null ? "" : Assert.IsType<RefusalException>(failure).Message;
     }
 }
