@@ -81,3 +81,4 @@ cluster csr show --dir $PWD/b --cluster $NEW --out cluster.csr
 $ strongroom cluster list
 $NEW UNINITIALIZED NON_FIPS
 $NEW ACTIVE $MACHINE_ADDRESS c
+! $CODE

@@ -41,6 +41,7 @@ $ strongroom cluster create --ceremony other-cas
 [exit 1]
 $ strongroom cluster create --ceremony safe
 2> $CLUSTER already exists. Only the run that created it could show its activation code
+2> cluster delete --dir $PWD/a $CLUSTER
 [exit 1]
 $ strongroom cluster list
 $CLUSTER UNINITIALIZED NON_FIPS

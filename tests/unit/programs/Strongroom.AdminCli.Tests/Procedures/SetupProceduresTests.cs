@@ -50,6 +50,7 @@ public sealed class SetupProceduresTests
             Assert.Equal(2, (await admin.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), Cancel)).Hsms.Length);
             Assert.Single(await admin.ListKmsServersAsync(Cancel));
             Assert.False(new ActivationCode(machine.Layout).IsKept);
+            Assert.False(new CustomerFolder(machine.Layout).IsUnfinished(machine.Cluster));
             Assert.Contains(new WireSetting("named-approvals", "on"), health.Settings);
             Assert.DoesNotContain(new WireSetting("approve-rights", "on"), health.Settings);
             Assert.DoesNotContain(new WireSetting("auto-join", "on"), health.Settings);

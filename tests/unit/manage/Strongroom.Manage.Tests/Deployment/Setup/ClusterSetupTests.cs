@@ -124,6 +124,7 @@ public sealed class ClusterSetupTests : IAsyncDisposable
         Assert.Equal(remedy, (failure as RefusalException)?.Remedy);
         Assert.Equal(new byte[passphrase.Length], passphrase);
         Assert.Null(setup.Created);
+        Assert.False(setup.Procedure.TakesLock); // The caller has the lock.
     }
 
     [Fact]
@@ -162,8 +163,10 @@ public sealed class ClusterSetupTests : IAsyncDisposable
         Assert.Equal("install", _site.Calls);
     }
 
-    [Fact]
-    public async Task Cluster_whose_activation_code_was_lost_is_replaced_with_a_new_HSM()
+    [Theory]
+    [InlineData(HsmRunState.Blank)]
+    [InlineData(HsmRunState.Uninitialized)]
+    public async Task Cluster_whose_activation_code_was_lost_is_replaced_with_a_new_HSM(HsmRunState state)
     {
         var folder = new CustomerFolder(_site.Layout);
         folder.MarkUnfinished(_site.Cluster);
@@ -174,7 +177,7 @@ public sealed class ClusterSetupTests : IAsyncDisposable
             _site.Hsm.Stop();
             return new("", "", "", "", "", "");
         });
-        await using var choices = new Choices(_site.Layout, _site) { State = HsmRunState.Uninitialized };
+        await using var choices = new Choices(_site.Layout, _site) { State = state };
 
         await (await PrepareAsync(choices, "start-hsm")).Run(Cancel);
 
@@ -182,6 +185,20 @@ public sealed class ClusterSetupTests : IAsyncDisposable
         Assert.NotEqual(_site.Hsm.Name, created.Hsm);
         Assert.Equal($"start {_site.Hsm.Name}; start {created.Hsm}", _site.Calls);
         Assert.False(folder.IsUnfinished(_site.Cluster));
+        Assert.Contains($"ended while it created {_site.Cluster.Cluster}.", _site.Printed, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task First_admin_with_a_second_factor_is_refused_before_the_password_is_sent()
+    {
+        _site.AddUser("admin", Role.Admin, multiFactor: true);
+        _site.Hsm.On((BeginMfaLoginRequest _) => new BeginMfaLoginReply(new byte[1]));
+        await using var choices = new Choices(_site.Layout, _site);
+        var step = await PrepareAsync(choices, "enrol-kms");
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => step.Run(Cancel));
+
+        Assert.Equal(("admin has a second factor, so init can't log in.", ""), (refusal.Message, _site.Calls));
     }
 
     private ClusterSetup Create(SetupChoices choices) =>

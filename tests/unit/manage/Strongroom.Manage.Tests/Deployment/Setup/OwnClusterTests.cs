@@ -31,6 +31,21 @@ public sealed class OwnClusterTests
     }
 
     [Fact]
+    public async Task Cluster_is_not_deleted_when_the_deployment_has_another_one()
+    {
+        using var machine = new MachineFolder();
+        machine.AddHsm();
+        DeploymentFile.Change(machine.Layout, all =>
+            all with { Clusters = [.. all.Clusters, new("cluster-zzzzzzzzzzz", "FIPS", default)] }
+        );
+        new CustomerFolder(machine.Layout).MarkUnfinished(machine.Cluster);
+        var own = new OwnCluster(machine.Layout, machine, new TestClock());
+        var cancel = TestContext.Current.CancellationToken;
+
+        Assert.False(await own.DeleteIfUnfinishedAsync(machine.Cluster, HsmRunState.Uninitialized, cancel));
+    }
+
+    [Fact]
     public async Task Cluster_is_finished_when_its_activation_code_was_stored()
     {
         using var machine = new MachineFolder();

@@ -1,4 +1,6 @@
 using System.Net;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines.Joining;
@@ -12,7 +14,13 @@ public sealed class OwnKeyServicesTests : IDisposable
 {
     private readonly MachineFolder _machine = new();
 
-    public OwnKeyServicesTests() => _machine.AddMember();
+    public OwnKeyServicesTests()
+    {
+        _machine.AddMember();
+        DeploymentFile.Change(_machine.Layout, all =>
+            all with { Clusters = [new("cluster-zzzzzzzzzzz", "FIPS", default), .. all.Clusters] }
+        );
+    }
 
     public void Dispose() => _machine.Dispose();
 
@@ -32,7 +40,8 @@ public sealed class OwnKeyServicesTests : IDisposable
         Assert.False(OwnKeyServices.HasKms(_machine.Layout, new(url), "key"));
         var endpoint = new EndpointRecord(1, "127.0.0.2", 2226, "xx-central-1", PlainHttp: false) { Names = "KMS.example" };
 
-        new JoinFiles(_machine.Layout, _machine.Cluster.Id).Write(new JoinOffer("file", null, [MachineFolder.Named('b')], endpoint, ""));
+        var offer = new JoinOffer("file", null, [MachineFolder.Named('d'), MachineFolder.Named('b')], endpoint, "");
+        new JoinFiles(_machine.Layout, _machine.Cluster.Id).Write(offer);
 
         Assert.Equal(expected, OwnKeyServices.HasKms(_machine.Layout, new(url), "key"));
     }
@@ -43,8 +52,11 @@ public sealed class OwnKeyServicesTests : IDisposable
         using var machine = new MachineFolder();
         var endpoint = new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
         var key = new EndpointFiles(machine.Layout).Identities.Read().Record.Users[0].Keys[0];
+        var further = UniqueId.AccessKey(TimeProvider.System.GetUtcNow());
+        new EndpointFiles(machine.Layout).Identities.Change(record => record.WithKey(record.Users[0], further));
 
         Assert.True(OwnKeyServices.HasKms(machine.Layout, new("https://balancer.test"), key.Id));
+        Assert.True(OwnKeyServices.HasKms(machine.Layout, new("https://balancer.test"), further.Id));
         Assert.False(OwnKeyServices.HasKms(machine.Layout, new(endpoint.Url), "other"));
     }
 }

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.UserSeparation;
@@ -35,7 +36,7 @@ public sealed class LaunchedEtcdTests : EmptyDeployment
         {
             if (causes.TryDequeue(out var cause))
             {
-                throw new IOException(cause);
+                throw cause == "denied" ? (Exception)new UnauthorizedAccessException(cause) : new IOException(cause);
             }
 
             afterEnd += etcd.TrySetResult() ? 0 : 1;
@@ -43,27 +44,34 @@ public sealed class LaunchedEtcdTests : EmptyDeployment
     }
 
     [Theory]
-    [InlineData("ended\n\0", true)]
-    [InlineData("ended\n", false)]
-    public async Task Stand_in_shares_the_files_of_the_options_before_etcd_starts(string answer, bool hasSucceeded)
+    [InlineData("ended\n\0", true, false)]
+    [InlineData("ended\n", false, false)]
+    [InlineData("ended\n", false, true)]
+    public async Task Stand_in_shares_the_files_of_the_options_before_etcd_starts(
+        string answer,
+        bool hasSucceeded,
+        bool isStopped
+    )
     {
         Guest.SkipWithoutAcls();
         var (key, data) = (Put($"clusters/{ClusterA}/member.key"), At($"clusters/{ClusterA}/data"));
         var other = Put($"clusters/{ClusterA}/other.key");
         Directory.CreateDirectory(Layout.OfEtcdUser);
         using var stop = new CancellationTokenSource();
+        using var stopEtcd = new CancellationTokenSource();
         using var output = new MemoryStream();
         using var launcher = new UnixSocketServer(LauncherUnit.OfEtcd(Layout).SocketPath, backlog: 1);
         List<string?> seen = [];
         var serving = launcher.ServeAsync(ServeAsync, 1, _ => { }, stop.Token);
         string[] arguments = ["--data-dir", data, $"--key-file={key}", "--name", other];
 
-        var running = LaunchedEtcd.RunAsync(new(Layout.Root) { EtcdUserName = $"{Guest.Id}" }, arguments, output, _log, Cancel);
+        var running = LaunchedEtcd.RunAsync(new(Layout.Root) { EtcdUserName = $"{Guest.Id}" }, arguments, output, _log, stopEtcd.Token);
 
         Assert.Equal(hasSucceeded, await running.WaitAsync(Waiting.Limit, Cancel));
         await stop.CancelAsync();
         await serving;
         Assert.Equal("etcd|rwx|rwx|r|", string.Join('|', seen));
+        Assert.Equal("r", Guest.RightsOn(key));
         Assert.Equal("ended\n", Encoding.UTF8.GetString(output.ToArray()));
 
         async Task ServeAsync(Socket connection, CancellationToken cancel)
@@ -74,6 +82,14 @@ public sealed class LaunchedEtcdTests : EmptyDeployment
             if ((await reader.ReadLineAsync(cancel))!.Contains("--data-dir", StringComparison.Ordinal))
             {
                 seen.AddRange(new[] { Layout.OfEtcdUser, data, key, other }.Select(Guest.RightsOn));
+            }
+
+            // A renewal replaces the key while etcd runs.
+            File.Move(Put("renewed.key"), key, overwrite: true);
+            if (isStopped)
+            {
+                await stopEtcd.CancelAsync();
+                await reader.ReadToEndAsync(cancel);
             }
 
             await stream.WriteAsync(Encoding.UTF8.GetBytes(answer), cancel);
@@ -89,6 +105,19 @@ public sealed class LaunchedEtcdTests : EmptyDeployment
 
         Assert.Equal((FindingKind.HostAdvice, "etcd's unit does not run"), (finding.Kind, finding.Text));
         Assert.EndsWith("\nsystemctl start strongroom-etcd", finding.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Stand_in_logs_why_it_cannot_start_etcd()
+    {
+        using var stop = new CancellationTokenSource();
+        var advice = EtcdFolders.FindObstacle(Layout) ?? "Set STRONGROOM_ETCD_USER";
+
+        var running = LaunchedEtcd.RunAsync(new(Layout.Root) { EtcdUserName = "" }, [], Stream.Null, _log, stop.Token);
+        await stop.CancelAsync();
+
+        Assert.False(await running.WaitAsync(Waiting.Limit, Cancel));
+        Assert.Equal($"a program was not started: {advice}, and restart the service.", Assert.Single(_log.Lines));
     }
 
     [Fact]

@@ -7,6 +7,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.UserSeparation;
+using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Disk;
 using Strongroom.Manage.Tests.Deployment.Disk.Processes;
@@ -31,8 +32,11 @@ public sealed class LaunchedPortTests : EmptyDeployment
         List<string?> seen = [];
         var serving = launcher.ServeAsync(ServeAsync, 1, _ => { }, ended.Token);
         var port = new LaunchedPort(new(Layout.Root) { EtcdUserName = $"{Guest.Id}" }, new("FIPS", "provider"), output, NullLoggerFactory.Instance);
+        var answers = new ControlAnswers();
+        answers.Add(ControlRequests.OwnsClusters, account => account == "own");
+        byte[] answer = [];
 
-        var running = port.RunAsync(new(IPAddress.Loopback, 7), files, new(), stop.Token);
+        var running = port.RunAsync(new(IPAddress.Loopback, 7), files, answers, stop.Token);
         var failure = await Record.ExceptionAsync(() => running.WaitAsync(Waiting.Limit, Cancel));
         await ended.CancelAsync();
         await serving;
@@ -41,6 +45,8 @@ public sealed class LaunchedPortTests : EmptyDeployment
         Assert.Equal($"machine-port|provider|127.0.0.1:7|{files.Certificate}|{files.Key}|rwx|r|r|True", string.Join('|', seen));
         Assert.Equal("ended\n", Encoding.UTF8.GetString(output.ToArray()));
         Assert.False(File.Exists(Layout.MachinesSocket));
+        Assert.Equal("true", Encoding.UTF8.GetString(answer));
+        Assert.Equal("r", Guest.RightsOn(files.Key));
 
         async Task ServeAsync(Socket connection, CancellationToken cancel)
         {
@@ -52,6 +58,11 @@ public sealed class LaunchedPortTests : EmptyDeployment
             seen.AddRange(JsonNode.Parse(variables[Launcher.ArgumentsVariable]!.GetValue<string>())!.AsArray().Select(word => (string?)word));
             seen.AddRange(shared.Select(Guest.RightsOn));
             seen.Add($"{File.Exists(Layout.MachinesSocket)}");
+            var account = "\"own\""u8.ToArray();
+            answer = await ControlPlaneSocket.AskAsync(Layout.MachinesSocket, "OwnsClusters", account, cancel);
+
+            // A renewal replaces the key while the listener runs.
+            File.Move(Put("renewed.key"), files.Key, overwrite: true);
             if (isStopped)
             {
                 await stop.CancelAsync();

@@ -44,6 +44,19 @@ public sealed class LaunchedProgramTests : IDisposable
         Assert.DoesNotContain("\"PATH\"", variables);
     }
 
+    [Fact]
+    public async Task Run_copies_an_output_that_is_longer_than_its_buffer()
+    {
+        using var output = new MemoryStream();
+        var text = string.Join('\n', Enumerable.Range(0, 2000));
+        var running = LaunchedProgram.RunAsync(_machine.Layout, _unit, "etcd", () => [], output, Cancel);
+
+        await AnswerAsync($"{text}\0");
+
+        Assert.True(await running);
+        Assert.Equal(text, Encoding.UTF8.GetString(output.ToArray()));
+    }
+
     [Theory]
     [InlineData("", "launcher")]
     [InlineData("[]", "")]

@@ -62,6 +62,8 @@ public sealed class LauncherTests : EmptyDeployment
         var unit = LauncherUnit.OfEtcd(Layout);
         Directory.CreateDirectory(unit.Folder);
         SharedFolder.Share(unit.Folder, UnixUser.Own, Guest.Id, canWrite: true);
+        var database = Put("data/member/db");
+        File.SetUnixFileMode(database, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         var arguments = LaunchedProgram.WithArguments(["-c", $"echo started; {ending}", "--data-dir", At("data")]);
         var running = new Launcher(Layout, unit, NullLogger.Instance) { EtcdProgram = "/bin/sh" }.RunAsync(stop.Token);
         try
@@ -70,6 +72,9 @@ public sealed class LauncherTests : EmptyDeployment
 
             Assert.Equal(isSuccess, await launched.WaitAsync(Waiting.Limit, Cancel));
             Assert.StartsWith("started\n", Encoding.UTF8.GetString(output.ToArray()), StringComparison.Ordinal);
+
+            // The bits of the group show the mask of the ACL, through which the owner of DIR reaches the file.
+            Assert.True(File.GetUnixFileMode(database).HasFlag(UnixFileMode.GroupWrite));
         }
         finally
         {
@@ -102,6 +107,25 @@ public sealed class LauncherTests : EmptyDeployment
     }
 
     [Fact]
+    public async Task Program_can_still_write_when_its_caller_has_died()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var caller = new TcpClient();
+        await caller.ConnectAsync((IPEndPoint)listener.LocalEndpoint, Cancel);
+        using var accepted = await listener.AcceptTcpClientAsync(Cancel);
+        var stream = accepted.GetStream();
+        accepted.Client.Shutdown(SocketShutdown.Send);
+        var launcher = new Launcher(Layout, LauncherUnit.OfServers(Layout), NullLogger.Instance);
+
+        // This is more than a pipe can store.
+        var start = Launcher.StartInfo(["head", "-c", "2000000", "/dev/zero"], []);
+        var running = launcher.RunAsync("servers", start, stream, new TaskCompletionSource().Task);
+
+        Assert.Equal(0, await running.WaitAsync(Waiting.Limit, Cancel));
+    }
+
+    [Fact]
     public async Task Etcd_waits_only_for_an_earlier_one_with_the_same_data()
     {
         Guest.SkipWithoutAcls();
@@ -122,6 +146,12 @@ public sealed class LauncherTests : EmptyDeployment
             await stopFirst.CancelAsync();
 
             Assert.Equal((false, true), (await first, await next));
+
+            // A launcher that stops also ends the programs whose callers are still there.
+            var last = LaunchAsync("data", $": >'{At("last")}'; exec sleep 1000", Cancel);
+            await Waiting.UntilAsync(() => Has("last"));
+            await stop.CancelAsync();
+            Assert.False(await last);
         }
         finally
         {

@@ -29,12 +29,18 @@ public sealed class OutdatedProcessesTests : IDisposable
     [InlineData("alone silent silent", false)]
     [InlineData("voter leader voter voter silent", false)]
     [InlineData("voter leader voter silent silent", true)]
-    public async Task Member_is_needed_when_its_restart_would_end_the_majority(string states, bool expected)
+    [InlineData("leader voter learner", true)]
+    [InlineData("voter leader silent", true, 2)]
+    public async Task Member_is_needed_when_its_restart_would_end_the_majority(
+        string states,
+        bool expected,
+        int known = 5
+    )
     {
         using var etcd = new ScriptedMembers(states);
         MemberView.Simulated = etcd;
         _machine.AddMember();
-        _machine.List.Keep(etcd.All);
+        _machine.List.Keep([.. etcd.All.Take(known)]);
         var processes = new OutdatedProcesses(_machine.Layout, new TestClock());
 
         Assert.Equal(expected, await processes.IsMemberNeededAsync(TestContext.Current.CancellationToken));
@@ -67,9 +73,12 @@ public sealed class OutdatedProcessesTests : IDisposable
             await Waiting.UntilAsync(() => new FileInfo($"/proc/{pid}/exe").LinkTarget == program);
             await Waiting.UntilAsync(() => File.ReadAllText($"/proc/{pid}/maps").Contains("libc", StringComparison.Ordinal));
             await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
+
+            // In its first two reports after a start, the supervisor has not found the process yet.
+            bool IsSearching() => supervisor.Verbs.SkipWhile(verb => verb != SupervisorVerb.Reload).Count() is 2 or 3;
             supervisor.Children = () =>
                 [
-                    new(name, ChildState.Running, pid, Directory.Exists($"/proc/{pid}") ? 1 : 2, ""),
+                    new(name, ChildState.Running, IsSearching() ? 0 : pid, Directory.Exists($"/proc/{pid}") ? 1 : 2, ""),
                     new(hsm, ChildState.Running, pid, 1, ""),
                     new("current", ChildState.Running, current.Id, 1, ""),
                 ];
@@ -119,6 +128,14 @@ public sealed class OutdatedProcessesTests : IDisposable
         var failure = await Record.ExceptionAsync(() => restarting.WaitAsync(Waiting.Limit, cancel));
         Assert.Equal(returns ? null : typeof(RefusalException), failure?.GetType());
         Assert.Equal("a hands over to 2, restart", string.Join(", ", etcd.Changes));
+
+        // Another program needs no hand-over, and nobody waits for a member that did not follow before.
+        etcd.Changes.Clear();
+        etcd.Answers[own] = before;
+        var processes = new OutdatedProcesses(_machine.Layout, clock);
+        await processes.RestartAsync("console", isEtcd: false, RestartAsync, cancel).WaitAsync(Waiting.Limit, cancel);
+        await processes.RestartAsync("etcd", isEtcd: true, RestartAsync, cancel).WaitAsync(Waiting.Limit, cancel);
+        Assert.Equal("restart, restart", string.Join(", ", etcd.Changes));
 
         Task RestartAsync()
         {

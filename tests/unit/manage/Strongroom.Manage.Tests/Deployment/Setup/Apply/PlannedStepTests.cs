@@ -5,7 +5,9 @@ using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms.Pool;
 using Strongroom.Deployment.Setup.Apply;
+using Strongroom.Manage.Tests.Deployment.Backups;
 using Strongroom.Manage.Tests.Deployment.Clusters;
+using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Setup.Apply;
 
@@ -66,6 +68,24 @@ public sealed class PlannedStepTests : IDisposable
 
         Assert.Equal(kept, Assert.Single(DeploymentFile.Read(_machine.Layout).Hsms));
         Assert.False(Directory.Exists(_machine.Layout.Hsm(blank.Id)));
+    }
+
+    [Fact]
+    public async Task Plan_asks_the_hsms_which_are_blank_and_names_the_command_for_a_sealed_one()
+    {
+        await using var hsms = new SupervisedHsms();
+        hsms.Add(root: "passphrase");
+        var added = hsms.Add(HsmState.Blank, "passphrase");
+        File.Delete(Path.Combine(hsms.Layout.Hsm(added.Deployed.Id), "cluster.sealed"));
+        var plan = new DeploymentPlan(hsms.Layout, _commands, hsms.Folder, hsms.Time, hsms.Layout.Root, []);
+        var wanted = new WantedDeployment { Cluster = new() { Hsms = [new() { Zone = "a" }, new() { Zone = "a" }] } };
+
+        var step = Assert.Single(await plan.ReadAsync(wanted, Cancel));
+        added.Enter(HsmState.Sealed);
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => step.RunAsync(Cancel));
+
+        Assert.Equal($"add an HSM in zone a to {added.Deployed.Cluster}", step.Text);
+        Assert.EndsWith($" hsm create --dir {hsms.Layout.Root} --cluster {added.Deployed.Cluster}", refusal.Remedy);
     }
 
     [Fact]

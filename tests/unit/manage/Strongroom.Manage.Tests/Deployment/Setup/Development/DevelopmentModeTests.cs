@@ -34,6 +34,9 @@ public sealed class DevelopmentModeTests : IDisposable
         Assert.Equal(isOn, DevelopmentMode.IsOf(DevelopmentMode.NewClusterId(layout)));
         Assert.Equal(isOn, Record.Exception(() => DevelopmentMode.Refuse(layout)) is RefusalException);
         DevelopmentMode.RequireSame(layout, isOn ? OfDevelopment : MachineFolder.ClusterName);
-        Assert.Throws<RefusalException>(() => DevelopmentMode.RequireSame(layout, isOn ? MachineFolder.ClusterName : OfDevelopment));
+        var other = isOn ? MachineFolder.ClusterName : OfDevelopment;
+        var refusal = Assert.Throws<RefusalException>(() => DevelopmentMode.RequireSame(layout, other));
+        var cause = isOn ? $"{layout.Root} is in development mode" : $"{other} was made in development mode";
+        Assert.StartsWith(cause, refusal.Message, StringComparison.Ordinal);
     }
 }

@@ -47,6 +47,18 @@ public sealed class BackupAnswersTests
     }
 
     [Fact]
+    public void Mark_of_a_folder_is_kept_only_for_the_same_folder()
+    {
+        using var folder = new TemporaryDirectory();
+        var answers = new InitAnswers { Backups = folder.Path };
+        var fresh = Read(answers, null)!;
+        var marked = fresh with { IsMarked = true };
+
+        Assert.Equal(marked, Read(answers, marked));
+        Assert.Equal(fresh, Read(answers, marked with { Store = "/other" }));
+    }
+
+    [Fact]
     public void Answered_CA_replaces_the_present_one()
     {
         using var folder = new TemporaryDirectory();

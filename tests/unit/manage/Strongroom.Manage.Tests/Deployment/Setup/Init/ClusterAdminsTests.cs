@@ -138,6 +138,27 @@ public sealed class ClusterAdminsTests : IAsyncDisposable
         Assert.Contains("BEGIN ENCRYPTED PRIVATE KEY", await File.ReadAllTextAsync(_admins.KeyFileOf("ben"), Cancel));
     }
 
+    [Fact]
+    public async Task Admin_with_a_second_factor_signs_with_a_key_that_has_its_own_passphrase()
+    {
+        var (file, challenge) = (_admins.KeyFileOf("ann"), SHA256.HashData("challenge"u8));
+        var protection = new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 1000);
+        await File.WriteAllTextAsync(file, _key.ExportEncryptedPkcs8PrivateKeyPem("typed"u8, protection), Cancel);
+        _site.AddUser("ann", Role.Admin, multiFactor: true);
+        _site.Hsm.On((AttachRequest asked) => new AttachReply(asked.Ticket is { Length: > 0 }));
+        _site.Hsm.On((BeginMfaLoginRequest _) => new BeginMfaLoginReply(challenge));
+        _site.Note(
+            (LoginWithMfaRequest asked) =>
+                $"{Encoding.UTF8.GetString(asked.Pin.Span)} {IsSigned(challenge, asked.Signature)}",
+            new LoginWithMfaReply(new byte[1], 3600)
+        );
+
+        await using var client = await _admins.LoginAsync("ann", Cancel);
+
+        Assert.Equal("ann:of-ann True", _site.Calls);
+        Assert.Equal($"Password of the admin ann False; Passphrase of {file} False", string.Join("; ", _prompts));
+    }
+
     private bool IsSigned(byte[] digest, ReadOnlyMemory<byte> signature) => _key.VerifyHash(digest, signature.ToArray(), DSASignatureFormat.Rfc3279DerSequence);
 
     private byte[][] Ask(string? file, string prompt, bool isNew)

@@ -1,16 +1,20 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Setup;
 using Strongroom.Deployment.Setup.Init;
+using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Backups;
 using Strongroom.Manage.Tests.Deployment.Clusters;
 using Strongroom.Manage.Tests.Deployment.Machines.Joining;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Setup.Init;
@@ -80,6 +84,7 @@ public sealed class ProductionSetupTests : IDisposable
         Assert.Empty(second.Options);
         Assert.Equal("127.0.0.2", second.Address?.ToString());
         Assert.Equal("passphrase", second.RootOfTrust);
+        Assert.Equal(second.Address, setup.ChooseHsm(_machine.Cluster, 2).Address);
     }
 
     [Fact]
@@ -124,7 +129,16 @@ public sealed class ProductionSetupTests : IDisposable
             await using var setup = Create(answers);
             var failure = await Record.ExceptionAsync(() => setup.PrepareClusterAsync(Cancel));
             Assert.Contains(conflict ?? "accepted", failure?.Message ?? "accepted");
+            if (failure is RefusalException refusal)
+            {
+                Assert.Contains($"or in {InitAnswers.FileOf(_machine.Layout)}. To begin again", refusal.Remedy);
+            }
         }
+
+        endpoint.Write(endpoint.Read()! with { Address = "192.0.2.1" });
+        await using var local = Create(same);
+        var moved = await Assert.ThrowsAsync<RefusalException>(() => local.PrepareClusterAsync(Cancel));
+        Assert.Contains("\"kms\" (earlier: 192.0.2.1)", moved.Message);
 
         journal.End("init", "");
         await using var finished = Create(Usual with { Mode = "FIPS" });
@@ -167,6 +181,7 @@ public sealed class ProductionSetupTests : IDisposable
         await File.WriteAllTextAsync(folder.AuthorityFile, "authority", Cancel);
 
         Assert.StartsWith($"Copy the certificate to {folder.SignedFile}, and the CA's own certificate to {folder.AuthorityFile}.", refusal.Remedy);
+        Assert.EndsWith($" init --dir {_machine.Layout.Root}", refusal.Remedy);
         Assert.Equal("request", await File.ReadAllTextAsync(folder.RequestFile, Cancel));
         Assert.Equal(("signed", "authority"), await setup.SignAsync(shown, Cancel));
     }
@@ -190,6 +205,7 @@ public sealed class ProductionSetupTests : IDisposable
         await using (var setup = new ProductionSetup(_machine.Layout, new RecordedHsmCommands(), _machine, new TestClock(), answers, Ask))
         {
             await setup.FirstSteps[1].Run(Cancel);
+            Assert.True(await setup.FirstSteps[1].IsDone!(Cancel));
             var (certificate, authority) = await setup.SignAsync(new(request, "", "", "", "", ""), Cancel);
 
             using var issued = X509Certificate2.CreateFromPem(certificate);
@@ -317,6 +333,7 @@ public sealed class ProductionSetupTests : IDisposable
             CeremonyPassphraseFile = "of-roots",
         };
         var (commands, asked) = (new RecordedHsmCommands(), new List<string>());
+        List<byte[]> passphrases = [];
         await using var first = new ProductionSetup(_machine.Layout, commands, _machine, new TestClock(), answers, Ask);
         await using var later = new ProductionSetup(_machine.Layout, commands, _machine, new TestClock(), answers, Ask);
         var request = Applicant.SigningRequestOn(ECCurve.NamedCurves.nistP256);
@@ -326,11 +343,14 @@ public sealed class ProductionSetupTests : IDisposable
 
         Assert.Equal("of-roots True, of-roots False", string.Join(", ", asked));
         Assert.Contains("BEGIN ENCRYPTED", await File.ReadAllTextAsync(_machine.PathOf("ca/customerCA.key"), Cancel));
+        await later.DisposeAsync();
+        Assert.Equal(new byte[passphrases[1].Length], passphrases[1]);
 
         byte[][] Ask(string? file, string prompt, bool isNew)
         {
             asked.Add($"{file} {isNew}");
-            return [QuickPassphrase.Create()];
+            passphrases.Add(QuickPassphrase.Create());
+            return [passphrases[^1]];
         }
     }
 
@@ -360,6 +380,98 @@ public sealed class ProductionSetupTests : IDisposable
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => last.Run(Cancel));
 
         Assert.StartsWith($"{second.Name} can't replace the other HSMs", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Set_up_continues_with_an_hsm_that_has_not_joined_and_names_its_command_for_a_sealed_one()
+    {
+        await using var hsms = new SupervisedHsms();
+        hsms.Add(root: "passphrase");
+        var second = hsms.Add(root: "passphrase");
+        var (layout, commands) = (hsms.Layout, new RecordedHsmCommands());
+        await using var choices = new ProductionSetup(layout, commands, _machine, hsms.Time, Usual, null!);
+        var setup = new ClusterSetup(layout, choices, new(layout, commands, _machine, hsms.Time), _machine, hsms.Time);
+        var steps = setup.Procedure.Steps;
+        await steps.Single(step => step.Name == "prepare the store").Run(Cancel);
+        var hasAllHsms = steps.Single(step => step.Id == "add-hsms").IsDone!;
+        Assert.True(await hasAllHsms(Cancel));
+
+        File.Delete(Path.Combine(layout.Hsm(second.Deployed.Id), "cluster.sealed"));
+        second.Enter(HsmState.Sealed);
+
+        Assert.False(await hasAllHsms(Cancel));
+        var start = steps.Single(step => step.Id == "start-others");
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => start.Run(Cancel));
+        Assert.EndsWith($" init --dir {layout.Root}", refusal.Remedy);
+        Assert.True(setup.Procedure.TakesLock);
+    }
+
+    [Fact]
+    public async Task Invalid_name_of_the_KMS_is_refused_by_the_first_step()
+    {
+        await using var setup = Create(Usual with { Name = "not a name" });
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => setup.FirstSteps[0].Run(Cancel));
+
+        Assert.StartsWith("'not a name' can't be the name of the KMS", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Mode_of_a_listed_cluster_is_compared_before_it_has_an_hsm()
+    {
+        _machine.Save(_machine.Cluster);
+        await using var setup = Create(Usual with { Mode = "FIPS" });
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => setup.PrepareClusterAsync(Cancel));
+
+        Assert.Contains("--mode FIPS (earlier: NON_FIPS)", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Deleted_endpoint_is_not_created_again_when_the_KMS_exists()
+    {
+        SupervisedHsms.AddKms(_machine.Layout);
+        await using var setup = Create(Usual);
+
+        setup.CreateEndpoint();
+
+        Assert.Null(new EndpointFiles(_machine.Layout).Read());
+    }
+
+    [Fact]
+    public async Task Change_that_waits_for_approvals_is_repeated()
+    {
+        await using var site = new ScriptedServingHsm();
+        await using var setup = CreateAt(site, Usual with { Admins = ["admin"] });
+        var approved = new WirePendingRequest(2, "own", 100, "create dan", "", "", "", 2, false) with { Missing = 0 };
+        site.Hsm.On((ListRequestsRequest _) => new ListRequestsReply([approved]));
+        var cause = $"request 2 (code {OperationTexts.Code(approved.Acts)}) waits";
+        var waiting = new HsmRefusedException("", Ckr.FunctionRejected, cause);
+        var tries = 0;
+
+        await setup.ApproveAsync(() => ++tries == 1 ? Task.FromException(waiting) : Task.CompletedTask, Cancel);
+
+        Assert.Equal((2, "admin:password"), (tries, site.Calls));
+    }
+
+    [Fact]
+    public async Task Files_of_clients_get_the_present_hsms_and_no_access_key_without_a_KMS()
+    {
+        await using var site = new ScriptedServingHsm();
+        await using var setup = CreateAt(site, Usual with { Kms = "none", Applications = ["shop"] });
+        var (folder, applications) = (new ClientFolder(site.Layout), new Applications(site.Layout));
+        var cluster = site.Cluster.Cluster;
+        folder.Create();
+        ClientConfiguration.Cluster earlier = new(cluster, "hsm1", folder.Authority, "", [new("127.0.0.1", 2223)]);
+        new ClientConfiguration([earlier], new("log", "info")).Write(site.Layout);
+        applications.NewPassword("shop");
+
+        await setup.LastSteps.Single(step => step.Id == "client-files").Run(Cancel);
+
+        var hsms = ClientConfiguration.FindEntry(site.Layout, cluster)!["hsms"]!;
+        Assert.Equal($"{site.EndPoint.Address}", (string?)hsms[0]!["address"]);
+        Assert.True(applications.LacksAccessKey("shop"));
+        Assert.True(File.Exists(applications.BundleOf("shop")));
     }
 
     private static ProductionSetup CreateAt(ScriptedServingHsm site, InitAnswers answers)
