@@ -86,6 +86,19 @@ public sealed class MachineListTests : IDisposable
     }
 
     [Fact]
+    public void Fork_is_open_until_its_side_is_abandoned()
+    {
+        _machine.AddMember();
+        Assert.Null(ForkReport.FindOpen(_machine.List));
+
+        var report = new ForkReport("1/9").Write(_machine.List);
+        Assert.Equal(report, ForkReport.FindOpen(_machine.List));
+
+        (report with { IsAbandoned = true }).Write(_machine.List);
+        Assert.Null(ForkReport.FindOpen(_machine.List));
+    }
+
+    [Fact]
     public async Task Change_affects_neither_former_machines_nor_a_later_machine_of_the_same_name()
     {
         await using var hsms = new ScriptedHsms();
@@ -102,5 +115,6 @@ public sealed class MachineListTests : IDisposable
 
         Assert.Equal("a Member, b Member", string.Join(", ", list.Read().Select(one => $"{one.Name} {one.Stage}")));
         Assert.Equal("d", Assert.Single(list.ReadFormer()).Name);
+        Assert.Equal("a b", string.Join(' ', list.TryRead()!.Select(one => one.Name)));
     }
 }

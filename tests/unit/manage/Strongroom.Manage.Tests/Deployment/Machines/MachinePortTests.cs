@@ -15,6 +15,7 @@ public sealed class MachinePortTests
     [InlineData(503, "busy\nwait\nlonger", Problem.Unavailable, "busy", "wait\nlonger")]
     [InlineData(400, "refused", Problem.Rejected, "refused", null)]
     [InlineData(200, "null", Problem.Unavailable, "does not answer: it is empty", null)]
+    [InlineData(200, "{", Problem.Unavailable, "no firewall closes port 2227", null)]
     public async Task Refusal_says_whether_a_repetition_can_succeed(int status, string body, Problem problem, string cause, string? remedy)
     {
         var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
@@ -29,6 +30,7 @@ public sealed class MachinePortTests
         Assert.Equal(problem, refusal.Problem);
         Assert.Contains(cause, refusal.Message);
         Assert.Equal(remedy, refusal.Remedy);
+        Assert.Equal("\"question\"", server.Requests.First().Body);
     }
 
     [Fact]
@@ -65,6 +67,19 @@ public sealed class MachinePortTests
         Assert.Equal(2380, Assert.Single(closed!));
         Assert.Equal("/closed-ports?machine=c", server.Requests.First().Path);
         Assert.Null(await MachinePort.AskForClosedPortsAsync(replaced, "c", cancel));
+
+        server.Answer = (200, "\"not a time\"");
+        Assert.Null(await MachinePort.FindTimeAsync(listed, cancel));
+
+        server.Answer = (200, "[2380]".PadRight((256 << 10) + 1));
+        Assert.Null(await MachinePort.AskForClosedPortsAsync(listed, "c", cancel));
+
+        // A cancelled command must not conclude that the machine is silent.
+        var cancelled = new CancellationToken(canceled: true);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => MachinePort.FindStateAsync(listed, cancelled));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            MachinePort.KnockAsync(listed.Address, MachinePort.Port, cancelled)
+        );
     }
 
     [Fact]
@@ -75,8 +90,10 @@ public sealed class MachinePortTests
         socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var port = ((IPEndPoint)socket.LocalEndPoint!).Port;
         Assert.Equal(PortState.Closed, await MachinePort.KnockAsync("127.0.0.1", port, cancel));
+        Assert.Equal(port, Assert.Single(await MachinePort.FindClosedAsync("127.0.0.1", [port], cancel)));
 
         socket.Listen();
         Assert.Equal(PortState.Open, await MachinePort.KnockAsync("127.0.0.1", port, cancel));
+        Assert.Empty(await MachinePort.FindClosedAsync("127.0.0.1", [port], cancel));
     }
 }

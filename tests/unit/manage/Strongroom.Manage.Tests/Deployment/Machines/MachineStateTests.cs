@@ -28,6 +28,14 @@ public sealed class MachineStateTests
     public void Machine_serves_when_its_hsm_and_its_servers_work(string hsm, string apis, bool isUnusable, bool expected) =>
         Assert.Equal(expected, (Sound with { Hsm = hsm, Apis = apis, IsHsmUnusable = isUnusable }).Serves);
 
+    [Theory]
+    [InlineData("active", true)]
+    [InlineData("no store", true)]
+    [InlineData("sealed", false)]
+    [InlineData("no answer", false)]
+    public void Machine_follows_the_records_while_its_hsm_is_unsealed(string hsm, bool expected) =>
+        Assert.Equal(expected, (Sound with { Hsm = hsm }).FollowsRecords);
+
     [Fact]
     public void Faults_are_derived_only_when_the_machine_sends_no_codes()
     {

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Machines;
@@ -12,6 +13,18 @@ public sealed class RoundTripTests
     [InlineData(10_000, "10 ms")]
     [InlineData(1_234_000, "1,234 ms")]
     public void Only_short_times_have_a_decimal(int microseconds, string text) => Assert.Equal(text, RoundTrip.TextOf(TimeSpan.FromMicroseconds(microseconds)));
+
+    [Fact]
+    public async Task Machine_that_refuses_connections_has_no_round_trip()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
+        using var stopped = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        stopped.Bind(new IPEndPoint(address, MachinePort.Port));
+
+        Assert.Null(await RoundTrip.MeasureAsync($"{address}", cancel));
+        Assert.Null(await RoundTrip.DescribeAsync([MachineFolder.Named('b') with { Address = $"{address}" }], cancel));
+    }
 
     [Fact]
     public async Task Description_names_each_machine_that_answers()
