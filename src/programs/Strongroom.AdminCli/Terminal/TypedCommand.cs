@@ -79,7 +79,7 @@ internal static class TypedCommand
         {
             Screen.Error($"{path} takes no --dir", $"Repeat the command without it. {seeHelp}");
         }
-        else if (unmatched is [var unknown, ..])
+        else if ((command.Subcommands.Count > 0 ? SkipDirectory(unmatched) : unmatched) is [var unknown, ..])
         {
             var isOption = unknown.StartsWith('-');
             var nearest = Spelling.Nearest(unknown, isOption ? Options(parsed.CommandResult) : Commands(command));
@@ -109,6 +109,18 @@ internal static class TypedCommand
         parsed.CommandResult.Command is { Subcommands.Count: 0 } command
         && !command.Options.Contains(CommandLineOptions.Directory)
         && parsed.Tokens.Any(word => word.Type != TokenType.Option && IsDirOption(word.Value));
+
+    // A group leaves --dir unmatched although it may come before the command, so the mistake is in the next word.
+    private static string[] SkipDirectory(string[] words)
+    {
+        if (words is not [var first, ..] || !IsDirOption(first))
+        {
+            return words;
+        }
+
+        var count = first.AsSpan().ContainsAny("=:") ? 1 : 2;
+        return words.Length > count ? SkipDirectory(words[count..]) : words;
+    }
 
     private static bool IsDirOption(string word)
     {

@@ -55,6 +55,8 @@ public sealed class CommandRunTests
 
     [Theory]
     [InlineData("iam usre", "unknown command iam usre", "Did you mean: strongroom iam user")]
+    [InlineData("--dir d iam usre", "unknown command iam usre", "Did you mean: strongroom iam user")]
+    [InlineData("--dir=d xyzzy", "unknown command xyzzy", "See: strongroom --help")]
     [InlineData("iam xyzzy", "unknown command iam xyzzy", "See: strongroom iam --help")]
     [InlineData("console rum", "unknown command console rum", "See: strongroom console --help")]
     [InlineData("iam user list --jsno", "unknown option --jsno", "Did you mean: strongroom iam user list --json")]
