@@ -125,6 +125,7 @@ internal static class SecretInput
         Console.Error.Write(prompt + ": ");
         var typed = new char[MaxSecretLength / 4];
         var length = 0;
+        var isCut = false;
         for (var key = Console.ReadKey(intercept: true); key.Key != ConsoleKey.Enter; key = Console.ReadKey(intercept: true))
         {
             if (key.Key == ConsoleKey.Backspace)
@@ -135,9 +136,19 @@ internal static class SecretInput
             {
                 typed[length++] = key.KeyChar;
             }
+            else if (key.KeyChar != '\0')
+            {
+                // Not refused, because an existing secret may have been cut when it was set.
+                isCut = true;
+            }
         }
 
         Console.Error.WriteLine();
+        if (isCut)
+        {
+            Screen.Warning($"Only the first {typed.Length} characters that you typed count. The rest is ignored.");
+        }
+
         var secret = Encoding.UTF8.GetBytes(typed, 0, length);
         Array.Clear(typed);
         return secret.Length > 0 ? secret : throw new RefusalException("There is no password: what was typed is empty.");
