@@ -63,7 +63,18 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     }
 
     /// <summary>Whether a command has stopped after it sent a new password. Only FILE.new has that password.</summary>
-    public bool IsHalfDone(string file) => admin is not null && BundleFiles.HasDraft(file);
+    public bool IsHalfDone(string name, string file)
+    {
+        try
+        {
+            return admin is not null && BundleFiles.ReadDraft(file)?.User == name;
+        }
+        catch (Exception error) when (error is RefusalException or IOException or UnauthorizedAccessException)
+        {
+            // An unreadable draft may belong to this application.
+            return true;
+        }
+    }
 
     // Creates the application if overlap is null. Otherwise it rotates the credentials.
     private async Task RunAsync(string name, string file, TimeSpan? overlap, CancellationToken cancel)

@@ -65,7 +65,7 @@ public sealed class AppCredentialsTests : ApplicationSite
         Assert.Matches("^shop:[a-zA-Z2-9]{16}$", _pin);
         Assert.Contains("""["alias/shop", "alias/shop/*"]""", Assert.Single(user.Policies).Document);
         Assert.Equal("approve CreateUser shop CryptoUser; create CryptoUser with a draft", Site.Calls);
-        Assert.False(WithAdmin.IsHalfDone(Out));
+        Assert.False(WithAdmin.IsHalfDone("shop", Out));
     }
 
     [Theory]
@@ -78,7 +78,9 @@ public sealed class AppCredentialsTests : ApplicationSite
 
         await Assert.ThrowsAsync<HsmRefusedException>(() => WithAdmin.CreateAsync("shop", Out, Cancel));
 
-        Assert.Equal((stays, false, false), (WithAdmin.IsHalfDone(Out), KmsOnly.IsHalfDone(Out), File.Exists(Out)));
+        Assert.Equal((stays, false), (WithAdmin.IsHalfDone("shop", Out), KmsOnly.IsHalfDone("shop", Out)));
+        Assert.False(WithAdmin.IsHalfDone("other", Out));
+        Assert.False(File.Exists(Out));
     }
 
     [Theory]
