@@ -101,10 +101,13 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
 
             _faults = status.Hsms.DistinctBy(hsm => hsm.Hsm).ToDictionary(hsm => hsm.Hsm, FaultOf);
 
+            // Read only once: an attempt can end at any time, and the text must agree with the readiness.
+            var hsms = status.Hsms.Select(hsm => (Status: hsm, IsRefused: WasRefused(hsm))).ToArray();
+
             // The service is ready after it has tried to start each HSM. If one HSM can't start, systemd must not end the others.
-            var statusText = string.Join(", ", status.Hsms.Select(hsm => Describe(hsm, WasRefused(hsm))));
+            var statusText = string.Join(", ", hsms.Select(hsm => Describe(hsm.Status, hsm.IsRefused)));
             var isOverdue = Environment.TickCount64 - began > TriedWithin.TotalMilliseconds;
-            var areAllTried = status.Hsms.All(hsm => IsTried(hsm, passphraseFile is not null, WasRefused(hsm)));
+            var areAllTried = hsms.All(hsm => IsTried(hsm.Status, passphraseFile is not null, hsm.IsRefused));
             var wasReady = reportedText is not null;
             var isReady = wasReady || areAllTried || isOverdue;
             if (isReady && statusText != reportedText)
