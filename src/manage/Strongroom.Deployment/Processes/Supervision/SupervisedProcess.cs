@@ -119,7 +119,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         {
             await EndAsync(program, running, time, log);
             ReapIfInherited(running);
-            return await StartAsync(stop);
+            return stop.IsCancellationRequested ? Describe("ended") : await StartAsync(stop);
         }
 
         _report = _report with { State = ChildState.Running, Pid = running.Id };
