@@ -145,6 +145,13 @@ public sealed class HsmAdmissionTests : IDisposable
         Assert.Equal((pems[0], pems[1]), (sent.OwnerCertificate, sent.ManufacturerCertificate));
         Assert.Equal(new EndpointFiles(site.Layout).Read()!.Url, sent.Endpoint?.Url);
 
+        missing = 1;
+        await new HostAdmission(site.Layout, site.Folder, site.Time).RunAsync(Valid, file, cancel);
+        Assert.Contains("waits for 1 admin.", site.Printed);
+
+        File.Delete(new EndpointFiles(site.Layout).RecordFile);
+        Assert.StartsWith("This machine has no KMS", await RefusalAsync());
+
         async Task<string> RefusalAsync() => (await Assert.ThrowsAsync<RefusalException>(() => host.RunAsync(Valid, file, cancel))).Message;
     }
 
@@ -173,8 +180,24 @@ public sealed class HsmAdmissionTests : IDisposable
         Assert.EndsWith("its KMS server is wrong.", RefusalOf(Valid with { KmsServer = "" }));
         Assert.EndsWith("its KMS server is wrong.", RefusalOf(Valid with { KmsKey = [] }));
         Assert.EndsWith("id or cluster is wrong.", RefusalOf(Valid with { Application = [1] }));
+        Assert.EndsWith("its KMS server is wrong.", RefusalOf(Valid with { KmsKey = null }));
+        Assert.EndsWith("its address is wrong.", RefusalOf(Valid with { Address = "host" }));
+        Assert.EndsWith("or cluster is wrong.", RefusalOf(Valid with { Application = CreateApplication(format: 2) }));
+        Assert.EndsWith("or cluster is wrong.", RefusalOf(Valid with { Application = CreateApplication("other") }));
 
         string RefusalOf(SentApplication sent) => Assert.Throws<RefusalException>(() => admission.Check(sent)).Message;
+    }
+
+    [Theory]
+    [InlineData("file", null)]
+    [InlineData("shares", "shares")]
+    public void Other_root_of_trust_is_accepted_when_it_is_chosen_or_not_a_file(string root, string? unchosen)
+    {
+        using var machine = new MachineFolder();
+        machine.AddHsm(root: "passphrase");
+        var application = Valid with { RootOfTrust = root, UnchosenRootOfTrust = unchosen };
+
+        Assert.Null(Record.Exception(() => new HsmAdmission(machine.Layout, machine.Cluster).Check(application)));
     }
 
     public void Dispose() => _directory.Dispose();
@@ -186,12 +209,12 @@ public sealed class HsmAdmissionTests : IDisposable
     }
 
     // Only the member verifies the signature and reads the later fields.
-    private static byte[] CreateApplication()
+    private static byte[] CreateApplication(string? cluster = null, int format = 1)
     {
         var (content, statement) = (new CborWriter(), new CborWriter());
         content.WriteStartArray(5);
-        content.WriteInt32(1);
-        content.WriteTextString(Cluster.Cluster);
+        content.WriteInt32(format);
+        content.WriteTextString(cluster ?? Cluster.Cluster);
         content.WriteTextString("hsm-abcdefghijk");
         content.WriteByteString([]);
         content.WriteTextString("192.0.2.2");

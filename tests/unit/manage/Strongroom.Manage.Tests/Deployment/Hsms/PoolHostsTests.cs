@@ -41,6 +41,8 @@ public sealed class PoolHostsTests : IDisposable
 
         Assert.Equal(isRefused, refusal is RefusalException { Problem: Problem.PassphraseNeeded });
         Assert.Equal(isRefused ? 0 : 1, hosts.Read().Hosts.Length);
+        var enroll = $"hsm enroll --cluster {cluster.Cluster} --zone b --address 10.0.0.12 --root-of-trust passphrase";
+        Assert.Equal(isRefused ? enroll : null, (refusal as RefusalException)?.Subject);
     }
 
     [Theory]
@@ -168,6 +170,12 @@ public sealed class PoolHostsTests : IDisposable
         Assert.StartsWith("host|join|--dir|/a folder|--admission|--sha256|", LastCall());
         var sent = SentFile.Read(_folder["admission"], LastCall().Split('|')[^2], SentJson.Default.SentAdmission);
         Assert.Equal($"{Applicant.Hsm} 07", $"{sent.Hsm} {Convert.ToHexString(sent.Admission)}");
+
+        var failing = Host("sh", "-c", script.Replace(">call", ">call; return 4", StringComparison.Ordinal), "sh");
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
+            hosts.JoinAsync(failing, site.Cluster, Applicant.Hsm, ["a:1"], _folder["roots"], cancel)
+        );
+        Assert.Contains("exit code 4", refusal.Message);
     }
 
     [Fact]
@@ -182,6 +190,31 @@ public sealed class PoolHostsTests : IDisposable
 
         Assert.Equal("127.0.0.1 127.0.0.2", string.Join(' ', hosts.Read().Hosts.Select(host => host.Address)));
         Assert.Empty(hosts.Attended);
+    }
+
+    [Fact]
+    public async Task Failed_commands_are_reported_and_their_hsms_stay_listed()
+    {
+        using var machine = new MachineFolder();
+        var (hosts, host) = (new PoolHosts(machine.Layout, TimeProvider.System), RecordingHost(exitCode: 3));
+        var cancel = TestContext.Current.CancellationToken;
+        string[] hsms = ["hsm-aaaaaaaaaaa", "hsm-bbbbbbbbbbb"];
+        await hosts.AddAsync(Host("true"), cancel);
+        await File.WriteAllTextAsync(_folder["strongroom.json"], hsms[0], cancel);
+
+        foreach (var hsm in hsms)
+        {
+            var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
+                hosts.JoinAsync(host, machine.Cluster, hsm, ["a:1"], "", cancel)
+            );
+            Assert.Contains("exit code 3", refusal.Message);
+        }
+
+        await Assert.ThrowsAsync<RefusalException>(() =>
+            hosts.DeleteAsync(host, MachineFolder.ClusterName, hsms[0], cancel)
+        );
+
+        Assert.Equal(hsms, hosts.Read().Hsms.Select(placed => placed.Hsm));
     }
 
     // On this machine, strongroom is a shell function. It records its arguments, and `host` commands write the file that --out names.

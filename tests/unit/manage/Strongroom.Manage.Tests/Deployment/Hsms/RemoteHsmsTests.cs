@@ -90,5 +90,15 @@ public sealed class RemoteHsmsTests : IAsyncDisposable
         Assert.Null(await others.ProbeAsync(hsm.EndPoint, Cancel));
     }
 
+    [Fact]
+    public async Task Description_comes_from_the_named_hsm_and_not_from_another_of_the_cluster()
+    {
+        await using var other = new MtlsRefuser();
+        var others = new RemoteHsms(MtlsRefuser.OptionsFor(other.EndPoint, ScriptedServingHsm.Key));
+        HsmPlace[] places = [Place];
+
+        Assert.Equal("1.2.3", Assert.Single(await others.DescribeAsync(places, Cancel)).Version);
+    }
+
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 }

@@ -18,4 +18,17 @@ public sealed class UnattendedHsmCommandsTests
         Assert.Matches("^No HSM was made: .*are absolute paths", refusal.Message);
         Assert.Equal(SecretSource.None, commands.Source);
     }
+
+    [Fact]
+    public async Task Program_is_told_to_read_standard_input_only_for_a_passphrase()
+    {
+        var (commands, cancel) = (new UnattendedHsmCommands(), TestContext.Current.CancellationToken);
+
+        Assert.True(await commands.RunAsync(["help"], takesPassphrase: false, cancel));
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
+            commands.RunAsync(["help"], takesPassphrase: true, cancel)
+        );
+
+        Assert.Contains("help has no option --passphrase-stdin", refusal.Message);
+    }
 }

@@ -56,6 +56,9 @@ public sealed class HsmAdditionTests : IAsyncDisposable
             _calls.Add($"admit {isOwner} {isManufacturer} {isOwnersRoot} {asked.Words[0].User}");
             return new(new byte[] { 7 });
         });
+
+        // An interrupted join can leave this file at an HSM that is still blank.
+        File.WriteAllText(Path.Combine(hsm.Folder, "cluster.sealed"), "");
         await AddAsync(Wanted, Alice);
 
         Assert.Equal("certify; admit True True True alice; join 7", string.Join("; ", _calls));
@@ -197,6 +200,11 @@ public sealed class HsmAdditionTests : IAsyncDisposable
         Assert.Contains("its root of trust is file", root.Message);
         Assert.Contains("without this FIPS provider. Delete it", fips.Message);
         Assert.EndsWith($"first run: {undo}", zone.Remedy);
+        if (mode == DeployedCluster.UnknownMode)
+        {
+            Assert.Equal(undo, root.Remedy);
+            Assert.Equal(undo, fips.Remedy);
+        }
     }
 
     [Theory]
@@ -244,6 +252,24 @@ public sealed class HsmAdditionTests : IAsyncDisposable
 
         Assert.Contains("has the identity CAs of another cluster", refusal.Message);
         Assert.Empty(_machine.Commands);
+    }
+
+    [Theory]
+    [InlineData(true, "other", "No HSM was made")]
+    [InlineData(false, "zeroized", "No HSM was made")]
+    [InlineData(false, "other", " is down: ")]
+    public async Task Add_replaces_a_stopped_hsm_only_if_joined_or_zeroized(bool joined, string file, string cause)
+    {
+        _machine.Add();
+        var marked = _machine.Add(hasJoined: joined);
+        marked.Stop();
+        File.WriteAllText(Path.Combine(marked.Folder, file), "");
+        HsmStateFolders.Mark(marked.Folder, UnfinishedCommand.HsmCreate);
+        File.SetLastWriteTimeUtc(Path.Combine(marked.Folder, "joining-cluster"), DateTime.UtcNow.AddMinutes(-30));
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => AddAsync(Wanted, []));
+
+        Assert.Contains(cause, refusal.Message);
     }
 
     public ValueTask DisposeAsync() => _machine.DisposeAsync();

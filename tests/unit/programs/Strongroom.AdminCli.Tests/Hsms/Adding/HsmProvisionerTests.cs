@@ -103,6 +103,25 @@ public sealed class HsmProvisionerTests : IAsyncDisposable
         Assert.Null(await Provisioner().FindUnjoinedAsync(new("cluster-zzzzzzzzzzz", "FIPS", default), Cancel));
     }
 
+    [Fact]
+    public async Task Start_names_the_log_of_an_hsm_that_fails_after_it_is_unsealed()
+    {
+        var hsm = _machine.Add("passphrase", HsmState.Sealed);
+        _machine.Source = SecretSource.File;
+        _machine.OnCommand = () =>
+        {
+            hsm.Enter(HsmState.Failed);
+            return true;
+        };
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
+            Provisioner().StartAsync(hsm.Deployed, "again", Cancel)
+        );
+
+        Assert.StartsWith($"{hsm.Name} is failed: the cause", refusal.Message);
+        Assert.Equal(OwnCommand.In(_machine.Layout, "logs", "--hsm", hsm.Name), refusal.Remedy);
+    }
+
     public ValueTask DisposeAsync() => _machine.DisposeAsync();
 
     private HsmProvisioner Provisioner(bool isInServer = false) => new(_machine.Layout, _machine, _machine, _machine.Time) { IsInServer = isInServer };

@@ -38,6 +38,8 @@ public sealed class EarlierChoicesTests : IDisposable
     {
         (string, string)[] given = [("--zone", "c"), ("--machine", "b"), ("--store", "sqlite"), ("--address", "127.0.0.2")];
         new EarlierChoices(_machine.Layout, _machine.Cluster, null).Require(given, "");
+        var withoutHsm = new EarlierChoices(_machine.Layout, _machine.Cluster, null);
+        Assert.Throws<RefusalException>(() => withoutHsm.Require([("--mode", "FIPS")], ""));
 
         _machine.AddMember();
         var refusal = Assert.Throws<RefusalException>(() => new EarlierChoices(_machine.Layout, _machine.Cluster, null).Require(given, ""));

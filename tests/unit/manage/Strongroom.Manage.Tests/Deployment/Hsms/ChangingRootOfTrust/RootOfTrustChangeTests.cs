@@ -1,8 +1,11 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.ChangingRootOfTrust;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Manage.Tests.Deployment.Health.Rules;
 using Strongroom.Manage.Tests.Deployment.Servers;
 using Strongroom.Metrics;
@@ -136,13 +139,15 @@ public sealed class RootOfTrustChangeTests
         Assert.Equal(fails ? typeof(RefusalException) : null, failure?.GetType());
     }
 
-    [Fact]
-    public async Task Run_changes_no_hsm_when_a_later_one_has_failed()
+    [Theory]
+    [InlineData(HsmState.Failed)]
+    [InlineData(HsmState.Sealed)] // With its key in a file, it counts as starting.
+    public async Task Run_changes_no_hsm_when_a_later_one_has_failed_or_is_starting(HsmState state)
     {
         await using var hsms = new ScriptedHsms();
         AddHsm(hsms);
         var failed = AddHsm(hsms);
-        failed.Enter(HsmState.Failed);
+        failed.Enter(state);
 
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => ChangeAsync(hsms, new(true, ["root.json"]), null));
 
@@ -168,6 +173,7 @@ public sealed class RootOfTrustChangeTests
 
         Assert.StartsWith($"Nothing was changed, because {later.Name} is {state}", failure?.Message);
         Assert.Equal("file shares", RootsOf(hsms));
+        Assert.Equal(OwnCommand.In(hsms.Layout, isStopped ? "up" : "unseal"), (failure as RefusalException)?.Remedy);
     }
 
     [Theory]
@@ -198,6 +204,25 @@ public sealed class RootOfTrustChangeTests
         var change = new RootOfTrustChange(hsms.Layout, new RecordedHsmCommands(), hsms.Folder, TimeProvider.System);
 
         await Assert.ThrowsAsync<RefusalException>(() => change.AwaitFinishedAsync(hsm.Deployed, TestContext.Current.CancellationToken));
+    }
+
+    [Theory]
+    [InlineData("file", true)]
+    [InlineData("shares", false)]
+    public async Task Run_warns_of_the_root_key_in_repositories_only_when_it_was_a_file(string root, bool warns)
+    {
+        await using var hsms = new ScriptedHsms();
+        var hsm = hsms.Add(root);
+        var region = Directory.CreateDirectory(Path.Combine(hsms.Layout.Regions, "a")).FullName;
+        File.WriteAllText(Path.Combine(region, "region.json"), "");
+        var backup = new BackupEntry("one", "111122223333", "a", hsms.Cluster.Cluster, "", "FIPS", default, default);
+        new ApiRecordFile(hsms.Layout).Write(ApiRecord.Empty with { Backups = [backup with { Hsm = hsm.Name }] });
+
+        await ChangeAsync(hsms, new(true, []), null);
+
+        Assert.Equal(warns, hsms.Printed.Contains("The repository of a keeps the earlier", StringComparison.Ordinal));
+        Assert.Equal(warns, hsms.Printed.Contains("root.key", StringComparison.Ordinal));
+        Assert.DoesNotContain("earlier passphrase", hsms.Printed);
     }
 
     private static ScriptedHsmSocket AddHsm(ScriptedHsms hsms)

@@ -49,6 +49,23 @@ public sealed class HsmMembershipTests : IDisposable
     }
 
     [Fact]
+    public async Task Repeated_removal_deletes_the_folder_of_an_hsm_that_the_cluster_has_forgotten()
+    {
+        await using var site = new ScriptedServingHsm();
+        var (id, cancel) = (HsmId.Parse(ScriptedHsms.Remote), TestContext.Current.CancellationToken);
+        Directory.CreateDirectory(site.Layout.Hsm(id));
+        File.WriteAllText(site.Layout.HsmSettings(id), "{}");
+        var own = new WireHsmPlace(site.Hsm.Name, $"{site.EndPoint.Address}", 2223, "a");
+        site.Hsm.On((ListHsmsRequest _) => new ListHsmsReply([own]));
+        site.Hsm.Refuse(Function.ReleaseHsm, Ckr.ArgumentsBad, "unknown");
+        var membership = new HsmMembership(site.Layout, TimeProvider.System);
+
+        await membership.RemoveRemoteAsync(site.Cluster, id.Value, null, [], cancel);
+
+        Assert.False(Directory.Exists(site.Layout.Hsm(id)));
+    }
+
+    [Fact]
     public void Removal_warns_of_unsent_logs_only_when_the_cluster_has_receivers()
     {
         _machine.AddHsm();
@@ -61,5 +78,10 @@ public sealed class HsmMembershipTests : IDisposable
         ReceiverBacklog.Report(_machine.Layout, MachineFolder.ClusterName, "b", _machine);
 
         Assert.Contains("last records: siem, archive.", Assert.Single(_machine.Reports).Text);
+        Assert.StartsWith("No other machine forwards the logs of b, ", _machine.Reports[0].Text);
+
+        // A damaged file must not make a finished removal fail.
+        _machine.AddHsm(json: "{");
+        Assert.Null(Record.Exception(() => ReceiverBacklog.Report(_machine.Layout, MachineFolder.ClusterName, "b", _machine)));
     }
 }

@@ -3,9 +3,12 @@ using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Hsms.Removing;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes;
 using Strongroom.Manage.Tests.Deployment.Clusters;
+using Strongroom.Manage.Tests.Deployment.Processes;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -53,6 +56,7 @@ public sealed class HsmRemovalTests : IAsyncDisposable
     [InlineData(HsmState.Sealed, "other", "unseal it first.")]
     [InlineData(HsmState.Failed, "other", "repair it first.")]
     [InlineData(HsmState.Active, "other", null)]
+    [InlineData(HsmState.Initialized, "other", null)]
     [InlineData(HsmState.Failed, "erased.receipt", null)]
     [InlineData(HsmState.Failed, "zeroized", null)]
     public async Task Warning_is_given_only_when_the_loss_can_be_avoided(HsmState state, string file, string? remedy)
@@ -97,6 +101,7 @@ public sealed class HsmRemovalTests : IAsyncDisposable
 
         Assert.Contains(cause, refusal.Message);
         Assert.Empty(_calls);
+        Assert.Equal(other == HsmState.Sealed, refusal is RefusalException { Problem: Problem.NoOtherHsmServes });
         Assert.True(File.Exists(_hsms.Layout.RootKey(leaving.Deployed.Id)));
     }
 
@@ -246,6 +251,70 @@ public sealed class HsmRemovalTests : IAsyncDisposable
         Assert.Equal(site.Hsm.Name, Assert.Single(DeploymentFile.Read(site.Layout).Hsms).Hsm);
         Assert.False(Directory.Exists(site.Layout.Hsm(blank.Id)));
     }
+
+    [Fact]
+    public async Task Removal_of_the_oldest_hsm_reports_the_newest_epoch_of_its_own_cluster()
+    {
+        var (leaving, staying) = (AddLeaving(), AddStaying());
+        staying.Enter(HsmState.Initialized);
+        _hsms.Add().Stop();
+        _hsms.Folder.Save(new("cluster-zzzzzzzzzzz", "FIPS", default));
+        var foreign = _hsms.Add();
+        foreign.Report = foreign.Report with { Epoch = 9 };
+        var removal = new HsmRemoval(_hsms.Layout, _hsms.Folder, TimeProvider.System);
+
+        await removal.RunAsync(MachineFolder.ClusterName, leaving.Name, null, Admins, Cancel);
+
+        Assert.Contains("has begun epoch 1 ", _hsms.Printed);
+        Assert.DoesNotContain("Still removing", _hsms.Printed);
+    }
+
+    [Fact]
+    public async Task Removal_keeps_the_folder_and_prints_a_note_while_the_process_runs()
+    {
+        var (_, leaving) = (AddStaying(), AddLeaving());
+        using var pidFile = PidFile.TryTake(_hsms.Layout, TimeProvider.System);
+        await using var supervisor = Supervise(leaving.Name, ChildState.Running);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
+        var (clock, noteAfter) = (new TestClock(), TimeSpan.FromSeconds(10));
+        var removal = new HsmRemoval(_hsms.Layout, _hsms.Folder, clock);
+
+        var run = removal.RunAsync(null, leaving.Name, null, Admins, stop.Token);
+        while (await clock.NextWaitAsync() != noteAfter)
+        {
+            Assert.False(run.IsCompleted);
+        }
+
+        await Waiting.UntilAsync(() => run.IsCompleted || supervisor.Verbs.Contains(SupervisorVerb.Reload));
+        clock.Advance(noteAfter);
+        await Waiting.UntilAsync(() => _hsms.Folder.Reports.Count > 0);
+        await stop.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<Exception>(() => run);
+        Assert.StartsWith($"Still removing {leaving.Name}.", _hsms.Printed);
+        Assert.True(File.Exists(_hsms.Layout.RootKey(leaving.Deployed.Id)));
+    }
+
+    [Fact]
+    public async Task Hsm_that_its_supervisor_cannot_start_should_be_repaired_first()
+    {
+        var hsm = _hsms.Add();
+        hsm.Stop();
+        using var pidFile = PidFile.TryTake(_hsms.Layout, TimeProvider.System);
+        await using var supervisor = Supervise(hsm.Name, ChildState.Waiting);
+        var removal = new HsmRemoval(_hsms.Layout, _hsms.Folder, new TestClock());
+
+        var warning = await removal.WarnOfLossAsync(_hsms.Cluster, hsm.Name, hasReceipt: false, Cancel);
+
+        Assert.EndsWith("repair it first.", warning);
+    }
+
+    // The product stops a supervisor that lists no servers, and that would end the test's process.
+    private ScriptedSupervisor Supervise(string hsm, ChildState state) =>
+        new(_hsms.Layout.SupervisorSocket)
+        {
+            Children = () => [new(hsm, state, 0, 1, ""), new(ServersProgram.Name, ChildState.Running, 0, 1, "")],
+        };
 
     private Task RemoveAsync(string hsm, string? receiptFile = null) =>
         new HsmRemoval(_hsms.Layout, _hsms.Folder, TimeProvider.System).RunAsync(null, hsm, receiptFile, Admins, Cancel);

@@ -5,6 +5,7 @@ using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Hsms.Removing;
 using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Manage.Tests.Evidence;
@@ -84,6 +85,37 @@ public sealed class EndedAuditLogsTests : IAsyncDisposable
         await ended.TrySendKeptAsync(MachineFolder.ClusterName, TestHsm.Hsm, Cancel);
 
         await Assert.ThrowsAnyAsync<IOException>(() => ended.SendAllAsync(WrittenLog.Day(1), Cancel));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Log_is_sent_when_its_hsm_leaves_or_is_deleted(bool leaves)
+    {
+        _machine.Add();
+        var hsm = _machine.Add();
+        hsm.Stop();
+        AddRepository("store");
+        File.WriteAllText(ErasureReceiptFile.PathOf(_machine.Layout, hsm.Deployed), "receipt");
+        var audit = Directory.CreateDirectory(LocalLogs.AuditFolder(_machine.Layout, hsm.Deployed)).FullName;
+        using var log = new WrittenLog(hsm.Name);
+        log.Restart();
+        foreach (var name in (string[])[LogFiles.Certificates, LogFiles.NameOf(1, compressed: false)])
+        {
+            File.Copy(Path.Combine(log.Folder, name), Path.Combine(audit, name));
+        }
+
+        var membership = new HsmMembership(_machine.Layout, TimeProvider.System);
+        if (leaves)
+        {
+            await membership.LeaveAsync(hsm.Deployed, Cancel);
+        }
+        else
+        {
+            await membership.ForgetAsync(_machine.Cluster, hsm.Name, Cancel);
+        }
+
+        Assert.Equal(1, await CountSourcesAsync());
     }
 
     private void AddRepository(string name)
