@@ -68,6 +68,11 @@ public sealed class JobProgressTests
     [InlineData(JobNames.Restart, "w f 0", null)]
     [InlineData(JobNames.Restart, "0- f 0", null)]
     [InlineData(JobNames.Repository, "0- f f", "a does not serve")]
+    [InlineData(JobNames.Repository, "w- f f", "because a does not serve")]
+    [InlineData(JobNames.Repository, "0- f 0", null)]
+    [InlineData(JobNames.Repository, "f f f", null)]
+    [InlineData(JobNames.Shares, "0 0- f-", "because b does not serve")]
+    [InlineData(JobNames.Restart, "p 0 0", null)]
     public void Command_stops_waiting_for_a_machine_that_does_not_return(string job, string members, string? cause)
     {
         var view = new JobView(new("/srv/strongroom"), new Progress<ProgressReport>());

@@ -23,6 +23,29 @@ public sealed class KeptOptionsTests
         Assert.Equal("--as bob --tpm new --zone old --pcrs 7", string.Join(' ', merged));
     }
 
+    [Theory]
+    [InlineData("--zone --root-of-trust", false)]
+    [InlineData("--share-set --tpm --pcrs --external-key --external-key-env", true)]
+    [InlineData("--fips-module --fips-config --fips-certificate", true)]
+    public void Option_of_a_new_hsm_is_needed_until_the_hsm_exists(string names, bool mayBeDropped)
+    {
+        foreach (var name in names.Split(' '))
+        {
+            var killed = new JournalEntry("restore", "", [name, "value"], "") { Process = "killed" };
+
+            Assert.True(IsRefused(killed, exists: false), name);
+            Assert.False(IsRefused(killed, exists: true), name);
+            Assert.Equal(!mayBeDropped, IsRefused(killed with { Process = null }, exists: false));
+        }
+
+        static bool IsRefused(JournalEntry earlier, bool exists)
+        {
+            var procedure = new Procedure("restore", []) { KeptOptions = KeptOption.OfNewHsm(() => exists) };
+            var repeated = new RepeatedOptions(procedure, earlier);
+            return Record.Exception(() => repeated.RequireComplete(Folder, new ChosenSteps())) is RefusalException;
+        }
+    }
+
     [Fact]
     public void Run_after_a_failure_can_leave_out_only_details_and_warns_of_them()
     {

@@ -205,7 +205,57 @@ public sealed class ProcedureRunnerTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task Repeated_run_needs_a_kept_option_until_it_is_applied_and_the_journal_keeps_it_afterwards()
+    {
+        var isApplied = false;
+        var first = new Procedure("restore", [Create, Fail])
+        {
+            OptionsToContinue = ["--zone", "a", "--as", "ann"],
+            KeptOptions = [new("--zone", () => isApplied)],
+        };
+        var repeated = first with { OptionsToContinue = ["--as", "bob"] };
+
+        Assert.Equal("no", await ReadRefusalAsync(first));
+        Assert.StartsWith("The unfinished restore began with --zone", await ReadRefusalAsync(repeated));
+        Assert.Equal("--zone a --as ann", string.Join(' ', Assert.Single(new Journal(Layout).Read()).Options));
+
+        isApplied = true;
+        Assert.Equal("no", await ReadRefusalAsync(repeated));
+        Assert.Equal("--as bob --zone a", string.Join(' ', Assert.Single(new Journal(Layout).Read()).Options));
+    }
+
+    [Fact]
+    public async Task Journal_has_an_entry_only_after_the_first_change_has_succeeded()
+    {
+        await Assert.ThrowsAsync<RefusalException>(() => RunAsync(ProcedureStep.Ensure("start", () => { }), Fail));
+        Assert.Empty(new Journal(Layout).Read());
+
+        await Assert.ThrowsAsync<RefusalException>(() => RunAsync(ProcedureStep.Change("copy", () => { }), Fail));
+        Assert.Equal("load", Assert.Single(new Journal(Layout).Read()).Step);
+    }
+
+    [Fact]
+    public async Task Error_of_a_step_is_shown_when_the_journal_cannot_record_it()
+    {
+        var step = ProcedureStep.Change("load", _ =>
+        {
+            File.Delete(_directory["journal.json"]);
+            Directory.CreateDirectory(_directory["journal.json"]);
+            return Task.FromException(new RefusalException("no"));
+        });
+
+        Assert.Equal("no", await ReadRefusalAsync(new("restore", [Create, step]) { OptionsToContinue = [] }));
+    }
+
     public void Dispose() => _directory.Dispose();
+
+    private async Task<string> ReadRefusalAsync(Procedure procedure)
+    {
+        var runner = new ProcedureRunner(Layout, ProgressReport.Ignored, TimeProvider.System);
+        var cancel = TestContext.Current.CancellationToken;
+        return (await Assert.ThrowsAsync<RefusalException>(() => runner.RunAsync(procedure, cancel))).Message;
+    }
 
     private void Write(string name, string text)
     {

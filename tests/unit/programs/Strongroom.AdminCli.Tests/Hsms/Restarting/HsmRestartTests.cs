@@ -1,14 +1,19 @@
+using System.Net;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Restarting;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.XksServing;
 using Strongroom.Files;
+using Strongroom.Metrics;
 using Strongroom.Wire;
+using Strongroom.Xks;
 
 namespace Strongroom.AdminCli.Tests.Hsms.Restarting;
 
@@ -192,6 +197,112 @@ public sealed class HsmRestartTests : IAsyncDisposable
         Assert.Equal(restartsServers ? $"The supervisor of {_machine.Layout.Root} does not run servers." : null, failure?.Message);
         Assert.Equal($"Restarting {hsm.Name}{(restartsServers ? "" : "|every HSM serves")}", _machine.Printed);
         Assert.Equal($"{address}", DeploymentFile.Read(_machine.Layout).Hsms[0].Address);
+    }
+
+    [Fact]
+    public async Task SetAddress_restarts_the_servers_when_they_run_an_XKS_proxy()
+    {
+        var hsm = Add("file", "", HsmState.Active);
+        var address = HsmAddress.Choose(new HashSet<string>());
+        var proxy = new XksRecord(XksRecord.CurrentFormat, ClusterName, "127.0.0.1:1", "c", "k", "u", "p");
+        XksSetup.FileOf(_machine.Layout).Change(_ => proxy);
+
+        var failure = await Record.ExceptionAsync(() => Restarter.SetAddressAsync(null, hsm.Name, address, Cancel));
+
+        Assert.Equal($"The supervisor of {_machine.Layout.Root} does not run servers.", failure?.Message);
+    }
+
+    [Theory]
+    [InlineData(HsmState.Active)]
+    [InlineData(HsmState.Failed)]
+    public async Task SetAddress_names_all_addresses_for_other_machines_when_the_hsm_is_back(HsmState after)
+    {
+        // The settings already have this address, so the command does not try to bind it. Nothing connects to it.
+        var address = IPAddress.Parse("192.0.2.1");
+        var hsm = _machine.Add();
+        _machine.Add(address: "127.0.0.2");
+        HsmSettings.WriteAddress(_machine.Layout, hsm.Deployed.Id, address);
+        OnRestart(hsm, "", () => hsm.Report = hsm.Report with { Address = $"{address}:2223", State = (ulong)after });
+
+        var isBack = await Restarter.SetAddressAsync(null, hsm.Name, address, Cancel);
+
+        var advice = $"|configure-cli -a {address} 127.0.0.2|configure-pkcs11 -a {address} 127.0.0.2";
+        Assert.Equal(after == HsmState.Active, isBack);
+        Assert.EndsWith(isBack ? advice : $"Restarting {hsm.Name}", _machine.Printed, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task SetAddress_restarts_a_silent_hsm_that_has_the_address_already()
+    {
+        var hsm = _machine.Add();
+        hsm.Stop();
+
+        Assert.False(await Restarter.SetAddressAsync(null, hsm.Name, IPAddress.Loopback, Cancel));
+        Assert.Equal($"Restarting {hsm.Name}", _machine.Printed);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task No_other_command_can_change_the_hsms_during_a_restart(bool moves)
+    {
+        var hsm = _machine.Add();
+        var lockFile = Path.Combine(_machine.Layout.Root, "changes.lock");
+        var isLocked = false;
+        OnRestart(hsm, "", () =>
+        {
+            using var taken = ChangeLock.TryOpenExclusively(lockFile);
+            isLocked = taken is null;
+        });
+
+        await (
+            moves
+                ? Restarter.SetAddressAsync(null, hsm.Name, HsmAddress.Choose(new HashSet<string>()), Cancel)
+                : Restarter.RunAsync(null, hsm.Name, Cancel)
+        );
+
+        Assert.True(isLocked);
+    }
+
+    [Fact]
+    public async Task Last_serving_hsm_is_not_restarted_when_it_was_silent_only_at_first()
+    {
+        var hsm = _machine.Add();
+        var other = _machine.Add("passphrase", HsmState.Sealed);
+        var hidden = hsm.SocketFile + ".hidden";
+        File.Move(hsm.SocketFile, hidden, overwrite: true);
+        other.On<GetHsmReportRequest, GetHsmReportReply>(_ =>
+        {
+            if (File.Exists(hidden))
+            {
+                File.Move(hidden, hsm.SocketFile, overwrite: true);
+            }
+
+            return new(HsmReport.Format, other.Report.Encode());
+        });
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Restarter.RunAsync(null, hsm.Name, Cancel));
+
+        Assert.Equal($"No other HSM of {ClusterName} serves, so {hsm.Name} is not restarted.", refusal.Message);
+        Assert.Equal(OwnCommand.In(_machine.Layout, "status"), refusal.Remedy);
+    }
+
+    [Fact]
+    public async Task Person_is_warned_of_a_restore_elsewhere_before_unsealing()
+    {
+        var hsm = Add("passphrase", "no memory", HsmState.Sealed);
+        new HsmClusterFiles(_machine.Layout, hsm.Deployed.Id).WriteStrangers(["backup-zzzzzzzzzzz", "hsm-zzzzzzzzzzz"]);
+        var printedBefore = "";
+        _machine.OnCommand = () =>
+        {
+            printedBefore = _machine.Printed;
+            hsm.Enter(HsmState.Active);
+            return true;
+        };
+
+        await Restarter.RunAsync(null, hsm.Name, Cancel);
+
+        Assert.Contains($"{ClusterName} may have been restored elsewhere", printedBefore, StringComparison.Ordinal);
     }
 
     public ValueTask DisposeAsync() => _machine.DisposeAsync();

@@ -82,6 +82,6 @@ public sealed class HsmMembershipTests : IDisposable
 
         // A damaged file must not make a finished removal fail.
         _machine.AddHsm(json: "{");
-        Assert.Null(Record.Exception(() => ReceiverBacklog.Report(_machine.Layout, MachineFolder.ClusterName, "b", _machine)));
+        ReceiverBacklog.Report(_machine.Layout, MachineFolder.ClusterName, "b", _machine);
     }
 }

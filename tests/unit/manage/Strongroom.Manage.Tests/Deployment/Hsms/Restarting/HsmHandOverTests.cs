@@ -1,4 +1,5 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Hsms.Restarting;
 using Strongroom.Manage.Tests.Deployment.Servers;
 using Strongroom.Pkcs11;
@@ -48,9 +49,11 @@ public sealed class HsmHandOverTests : IAsyncDisposable
     {
         var hsm = _hsms.Add();
         var checks = new List<bool>();
+        string? program = null;
         hsm.On<RestartRequest, RestartReply>(request =>
         {
             checks.Add(request.CheckOnly);
+            program = request.Program;
             if (starts && !request.CheckOnly)
             {
                 File.SetLastWriteTimeUtc(hsm.Link, DateTime.UtcNow.AddHours(1));
@@ -62,6 +65,7 @@ public sealed class HsmHandOverTests : IAsyncDisposable
         Assert.Null(await HandOver.FindObstacleAsync(hsm.Deployed, Cancel));
         Assert.Equal(obstacle, await HandOver.TryAsync(hsm.Deployed, Cancel));
         Assert.Equal([true, false], checks);
+        Assert.Equal(InstalledPrograms.Hsm, program);
     }
 
     public ValueTask DisposeAsync() => _hsms.DisposeAsync();

@@ -3,6 +3,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Hsms.Restarting;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Manage.Tests.Deployment.Hsms.Restarting;
 
@@ -43,9 +44,16 @@ public sealed class HsmRestartTests : IDisposable
         Assert.Contains("has no HSM hsm-zzzzzzzzzzz", refusal.Message);
     }
 
-    [Fact]
-    public async Task SetAddress_changes_only_the_files_when_nothing_runs()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task SetAddress_changes_only_the_files_when_nothing_runs(bool isMachine)
     {
+        if (isMachine)
+        {
+            _machine.Save(_machine.Cluster with { Member = new("a", "127.0.0.1", "store") });
+        }
+
         var from = HsmAddress.Choose(new HashSet<string>()).ToString();
         var to = HsmAddress.Choose(new HashSet<string> { from });
         var hsm = _machine.AddHsm(address: from, json: $$"""{"address":"{{from}}"}""");
@@ -55,6 +63,33 @@ public sealed class HsmRestartTests : IDisposable
         Assert.Equal(to.ToString(), HsmSettings.ReadAddress(_machine.Layout, hsm.Id));
         Assert.Equal(to.ToString(), Assert.Single(DeploymentFile.Read(_machine.Layout).Hsms).Address);
         Assert.Contains(_machine.Reports, report => report.Text.Contains($"will serve at {to}", StringComparison.Ordinal));
+        Assert.Equal(OwnCommand.In(_machine.Layout, "up"), _machine.Reports[^1].Text);
+    }
+
+    [Fact]
+    public async Task Hsm_at_the_address_of_the_machine_can_only_be_given_that_address()
+    {
+        _machine.Save(_machine.Cluster with { Member = new("a", "127.0.0.1", "store") });
+        _machine.AddHsm(json: """{"address":"127.0.0.1"}""");
+
+        Assert.True(await Restart.SetAddressAsync(null, null, IPAddress.Loopback, Cancel));
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
+            Restart.SetAddressAsync(null, null, IPAddress.Parse("127.0.0.2"), Cancel)
+        );
+
+        Assert.Equal(OwnCommand.In(_machine.Layout, "machine set-address", "127.0.0.2"), refusal.Remedy);
+    }
+
+    [Fact]
+    public async Task SetAddress_notices_an_hsm_that_runs_without_a_supervisor()
+    {
+        await using var site = new ScriptedHsms();
+        var hsm = site.Add();
+        var commands = new RecordedHsmCommands();
+        var restart = new HsmRestart(site.Layout, commands, site.Folder, TimeProvider.System, _ => { });
+
+        Assert.True(await restart.SetAddressAsync(null, null, IPAddress.Loopback, Cancel));
+        Assert.Equal($"{hsm.Name} serves at 127.0.0.1 already", site.Printed);
     }
 
     [Fact]
@@ -69,6 +104,8 @@ public sealed class HsmRestartTests : IDisposable
 
         Assert.Equal($"{Other} has no HSM {hsm} on this machine.", restart?.Message);
         Assert.Equal(restart?.Message, move?.Message);
+        var list = OwnCommand.In(_machine.Layout, "hsm list", "--cluster", Other);
+        Assert.Equal(list, (move as RefusalException)?.Remedy);
     }
 
     [Fact]

@@ -8,9 +8,12 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Jobs;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Manage.Tests.Deployment.Processes;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -119,7 +122,7 @@ public sealed class JobRunTests : IAsyncDisposable
 
     [Theory]
     [InlineData(JobNames.Receiver, Receiver, "audit receiver delete .* siem")]
-    [InlineData(JobNames.Repository, """{"region":"eu-west-3"}""", "backup repository move .* --region eu-west-3")]
+    [InlineData(JobNames.Repository, """{"region":"eu-west-3"}""", "backup repository move .* FORMER-LOCATION --region eu-west-3")]
     public void Cancel_prints_the_command_that_undoes_a_shared_setting(string name, string arguments, string command)
     {
         Put(new Job(name, "id", AddHsm().Name, arguments));
@@ -127,6 +130,8 @@ public sealed class JobRunTests : IAsyncDisposable
         Run.Cancel(name);
 
         Assert.Matches($"the others still follow it. To undo it:\n.*{command}", _hsms.Printed);
+        Assert.StartsWith($"the job {name} is cancelled", _hsms.Printed);
+        Assert.EndsWith($" --cluster {MachineFolder.ClusterName}", _hsms.Printed);
     }
 
     [Fact]
@@ -144,6 +149,10 @@ public sealed class JobRunTests : IAsyncDisposable
         Assert.Equal("id", job.Follows);
         Assert.Equal(first.Name, job.First);
         Assert.Equal($"check {first.Name}", Assert.Single(_calls));
+
+        // A command that can't ask anybody does not try the part again.
+        await Assert.ThrowsAsync<RefusalException>(() => Run.ContinueAsync(null, Cancel));
+        Assert.Single(_calls);
     }
 
     [Fact]
@@ -154,6 +163,8 @@ public sealed class JobRunTests : IAsyncDisposable
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => Run.RunAsync(JobNames.Receiver, new JsonObject(), Cancel));
 
         Assert.Contains("still open, with other arguments", refusal.Message);
+        Assert.Contains(OwnCommand.In(_hsms.Layout, "job resume", JobNames.Receiver), refusal.Remedy);
+        Assert.EndsWith(OwnCommand.In(_hsms.Layout, "job cancel", JobNames.Receiver), refusal.Remedy);
         Assert.Empty(_calls);
         Assert.Equal(job, Run.Records.Open(job with { Id = "other" }));
     }
@@ -213,6 +224,12 @@ public sealed class JobRunTests : IAsyncDisposable
         var open = Assert.Single(Run.Records.ListOpen());
 
         Assert.Equal((job, 0), (open.Job, Assert.Single(open.Members).Part.Rounds));
+
+        Put(PartOf(job, hsm) with { Rounds = 1, Cause = null! });
+        var misplaced = _hsms.Stored.ContentOf("jobs/receiver")!;
+        _hsms.Store(_hsms.Stored.Apply([new RecordWrite("jobs/shares", misplaced)]));
+
+        Assert.Equal(0, Assert.Single(Assert.Single(Run.Records.ListOpen()).Members).Part.Rounds);
     }
 
     [Fact]
@@ -323,6 +340,170 @@ public sealed class JobRunTests : IAsyncDisposable
         Assert.Empty(_calls);
     }
 
+    [Fact]
+    public async Task Servers_skip_a_job_that_a_command_has_claimed()
+    {
+        var hsm = AddHsm();
+        _hsms.AddRemote();
+        foreach (var job in new[] { Shares, OpenReceiver(hsm) })
+        {
+            var done = PartOf(job, hsm) with { State = PartState.Finished };
+            Put(job);
+            Put(done);
+            Put(done with { Hsm = ScriptedHsms.Remote });
+        }
+
+        using var claim = Worker.TryClaim(Shares);
+
+        // The servers look at the shares before the receiver.
+        await ServeUntilAsync(new(), () => _hsms.Stored.Find(Job.Kind, JobNames.Receiver)!.IsDone);
+
+        Assert.Equal(Shares, Assert.Single(JobRecords.OpenIn(_hsms.Stored)));
+    }
+
+    [Fact]
+    public async Task Servers_log_their_steps_and_why_they_cannot_work()
+    {
+        var log = new LoggedLines();
+        IProgress<ProgressReport> service = new JobService(_hsms.Layout, log);
+        service.Line();
+        service.Working("half");
+        service.Done("copied");
+        Assert.Equal("job: copied", Assert.Single(log.Lines));
+        await File.WriteAllTextAsync(_hsms.Layout.DeploymentFile, "{", Cancel);
+
+        await ServeUntilAsync(log, () => log.Lines.Count > 1);
+
+        Assert.StartsWith("this machine can't do its part of a job now: ", log.Lines.Last());
+    }
+
+    [Fact]
+    public async Task Command_does_no_part_while_the_servers_have_claimed_the_job()
+    {
+        var hsm = AddHsm();
+        var job = OpenReceiver(hsm);
+        using var claim = Worker.TryClaim(job);
+        using var stop = new CancellationTokenSource();
+        var progress = new ReplacedSteps(() => { }) { OnReport = stop.Cancel };
+        var run = new JobRun(_hsms.Layout, _hsms.Cluster, new RecordedHsmCommands(), progress);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run.ContinueAsync(null, stop.Token));
+
+        Assert.Equal(PartState.Waiting, PartOf(job, hsm).State);
+    }
+
+    [Fact]
+    public async Task Command_has_both_locks_during_its_part_and_frees_them_afterwards()
+    {
+        var job = OpenReceiver(AddHsm());
+        List<(bool, bool)> areFree = [];
+
+        await new JobRun(_hsms.Layout, _hsms.Cluster, new RecordedHsmCommands(), new ReplacedSteps(Look))
+            .ContinueAsync(null, Cancel);
+
+        Assert.Equal((false, false), Assert.Single(areFree));
+
+        // A process that another test starts shares the locks until its program is loaded.
+        await Waiting.UntilAsync(() =>
+        {
+            Look();
+            return areFree[^1] is (true, true);
+        });
+
+        void Look()
+        {
+            using var claim = Worker.TryClaim(job);
+            using var work = JobLock.TryWork(_hsms.Layout);
+            areFree.Add((claim is not null, work is not null));
+        }
+    }
+
+    [Fact]
+    public async Task Each_expected_error_fails_the_part_with_a_cause_of_limited_length()
+    {
+        var hsm = AddHsm();
+        var text = new string('x', 2001);
+        Exception[] errors =
+        [
+            new HsmUnreachableException(text, mayHaveTakenEffect: false),
+            new Strongroom.Aws.Identities.IdentityException(text),
+            new Strongroom.Store.StoreException(text),
+            new IOException(text),
+            new UnauthorizedAccessException(text),
+        ];
+        foreach (var error in errors)
+        {
+            var job = OpenReceiver(hsm);
+
+            Assert.True(await StepAsync(job, () => throw error, Cancel));
+
+            Assert.Equal((PartState.Failed, 2000), (PartOf(job, hsm).State, PartOf(job, hsm).Cause.Length));
+        }
+    }
+
+    [Fact]
+    public async Task Interrupted_part_does_not_count_as_failed()
+    {
+        var hsm = AddHsm();
+        var job = OpenReceiver(hsm);
+        using var stop = new CancellationTokenSource();
+
+        await Assert.ThrowsAsync<IOException>(() => StepAsync(job, Interrupt, stop.Token));
+
+        Assert.Equal(PartState.Working, PartOf(job, hsm).State);
+
+        void Interrupt()
+        {
+            stop.Cancel();
+            throw new IOException("closed");
+        }
+    }
+
+    [Fact]
+    public void Each_hsm_writes_its_own_part_and_certificate()
+    {
+        var (first, second) = (AddHsm(), AddHsm());
+        var job = OpenReceiver(first);
+        first.Refuse(Function.WriteSharedRecord, Ckr.ActionProhibited, "it is the record of another HSM");
+        File.WriteAllText(Path.Combine(_hsms.Layout.Hsm(second.Deployed.Id), "owner-hardware.crt"), "own");
+
+        Assert.True(Run.Records.TryWrite(job, PartOf(job, second) with { Rounds = 1 }));
+        HsmIdentity.Publish(_hsms.Layout, Run.Records);
+
+        Assert.Equal(1, PartOf(job, second).Rounds);
+        Assert.Equal("own", _hsms.Stored.Find(HsmIdentity.Kind, second.Name)?.Certificate);
+    }
+
+    [Fact]
+    public void Jobs_need_several_admins_only_when_the_cluster_has_a_quorum()
+    {
+        AddHsm();
+        Assert.False(Run.HasQuorum);
+
+        _hsms.Store(_hsms.Stored.Apply([new RecordWrite("cluster/quorum", "{}"u8.ToArray())]));
+
+        Assert.True(Run.HasQuorum);
+    }
+
+    private Task<bool> StepAsync(Job job, Action step, CancellationToken cancel) =>
+        new JobWorker(_hsms.Layout, _hsms.Cluster, Run.Records, person: null, new ReplacedSteps(step))
+            .StepAsync(Run.Records.ProgressOf(job, _hsms.Stored), cancel);
+
+    private async Task ServeUntilAsync(LoggedLines log, Func<bool> isDone)
+    {
+        using var stop = new CancellationTokenSource();
+        var service = new JobService(_hsms.Layout, log).RunAsync(stop.Token);
+        try
+        {
+            await Waiting.UntilAsync(() => service.IsCompleted || isDone());
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await service;
+        }
+    }
+
     private ScriptedHsmSocket AddHsm()
     {
         var hsm = _hsms.Add();
@@ -350,4 +531,14 @@ public sealed class JobRunTests : IAsyncDisposable
     private void Put(JobPart part) => _hsms.Store(_hsms.Stored.With(JobPart.Kind, part));
 
     public ValueTask DisposeAsync() => _hsms.DisposeAsync();
+
+    /// <summary>Runs one action instead of the steps of each part.</summary>
+    private sealed class ReplacedSteps(Action step) : IProgress<ProgressReport>, IProcedureHook
+    {
+        public Action? OnReport { get; init; }
+
+        public void Report(ProgressReport value) => OnReport?.Invoke();
+
+        public Procedure Wrap(Procedure procedure) => procedure with { Steps = [ProcedureStep.Check("act", step)] };
+    }
 }

@@ -1,5 +1,7 @@
+using System.Text.Json.Nodes;
 using Strongroom.Client;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Clients.Approving;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Clusters;
@@ -302,6 +304,117 @@ public sealed class JobStepsTests : IAsyncDisposable
         Assert.False(records.TryWrite(stale, new(stale.Name, _hsm.Name, stale.Id)));
         Assert.Equal(next, Assert.Single(JobRecords.OpenIn(_hsms.Stored)));
         Assert.Equal($"{MachineFolder.ClusterName} has no open job shares.", Assert.Throws<RefusalException>(() => Run.Cancel(JobNames.Shares)).Message);
+    }
+
+    [Fact]
+    public async Task Resumed_renewal_warns_when_a_later_group_remains()
+    {
+        string[] remote = [.. Enumerable.Range(2, 6).Select(number => $"hsm-zzzzzzzzzz{number}")];
+        Assert.Equal("", await CloseAsync(_hsm.Name));
+        HsmPlace.Keep(State, [.. remote.Select(name => new HsmPlace(name, "127.0.0.9", 2223, "b"))]);
+
+        Assert.Equal("", await CloseAsync(remote[^1]));
+        Assert.StartsWith("This job has renewed only one group", await CloseAsync([_hsm.Name, .. remote[..^1]]));
+
+        async Task<string> CloseAsync(params string[] hsms)
+        {
+            await JobKind.Find(JobNames.Certificates)!.CloseAsync(Run, RenewalOf(hsms), Cancel);
+            return _hsms.Printed;
+        }
+    }
+
+    [Fact]
+    public async Task Renewal_continues_only_a_job_for_the_same_certificates()
+    {
+        var job = Run.Records.Open(RenewalOf(_hsm.Name));
+        Assert.True(Run.Records.TryWrite(job, new(job.Name, _hsm.Name, job.Id) { State = PartState.Finished }));
+
+        var failure = await Record.ExceptionAsync(() => new CertificateJob(Run, withCluster: false).RunAsync(Cancel));
+        await new CertificateJob(Run, withCluster: true).RunAsync(Cancel);
+
+        Assert.Contains("still open, with other arguments", failure?.Message);
+        Assert.Contains($"the HSMs of {MachineFolder.ClusterName}, the cluster and the endpoints", _hsms.Printed);
+        Assert.Contains("Clients without a bundle need the CAs' new certificates", _hsms.Printed);
+    }
+
+    [Fact]
+    public async Task Renewal_asks_for_the_certificate_that_another_machine_has_published()
+    {
+        using var own = new TestAuthority("own");
+        using var remote = new TestAuthority("remote");
+        await File.WriteAllTextAsync(Path.Combine(State, "owner-hardware.crt"), own.Pem, Cancel);
+        _hsms.AddRemote();
+        _hsms.Store(_hsms.Stored.With(HsmIdentity.Kind, new HsmIdentity(ScriptedHsms.Remote, remote.Pem)));
+        string? question = null;
+        _hsm.On<OpenRequestRequest, OpenRequestReply>(asked =>
+        {
+            question = asked.Question;
+            throw new HsmRefusedException("", Ckr.ActionProhibited, "too many requests");
+        });
+
+        await Assert.ThrowsAnyAsync<Exception>(() => new CertificateJob(Run, withCluster: false).RunAsync(Cancel));
+
+        Assert.Equal(RenewalRequest.QuestionOf([own.Pem, remote.Pem]), question);
+    }
+
+    [Fact]
+    public async Task Certificates_are_not_issued_while_an_hsm_knows_no_jobs()
+    {
+        _hsm.Report = _hsm.Report with { Version = "0.10.0" };
+        var job = new CertificateJob(Run, withCluster: false);
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => job.AnswerAsync(null!, null!, [], Cancel));
+
+        Assert.EndsWith($"needs version 0.11.0 on {_hsm.Name}.", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Upgrade_is_opened_although_an_hsm_knows_no_jobs()
+    {
+        _hsm.Report = _hsm.Report with { Version = "0.10.0" };
+        var run = new JobRun(_hsms.Layout, _hsms.Cluster, new RecordedHsmCommands(), new ChosenSteps());
+
+        await run.RunAsync(JobNames.Restart, new JsonObject(), Cancel);
+
+        Assert.True(run.IsDone(JobNames.Restart, new JsonObject()));
+    }
+
+    [Fact]
+    public async Task Upgrade_stops_once_for_a_person_and_continues_when_it_is_repeated()
+    {
+        _hsm.Report = _hsm.Report with { ReplacedFiles = ["libssl.so.3"], RootOfTrust = "passphrase" };
+        _hsm.On<RestartRequest, RestartReply>(_ => new("no memory"));
+        var check = new ChosenSteps($"check that {_hsm.Name} can restart");
+        var run = new JobRun(_hsms.Layout, _hsms.Cluster, new Holders(), check);
+
+        var failure = await Record.ExceptionAsync(() => run.RunAsync(JobNames.Restart, new JsonObject(), Cancel));
+        await run.RunAsync(JobNames.Restart, new JsonObject(), Cancel);
+
+        Assert.StartsWith($"The job upgrade needs a person on {_hsm.Name}", failure?.Message);
+        Assert.Null(run.FindOpen(JobNames.Restart));
+    }
+
+    [Fact]
+    public async Task Resumed_job_asks_the_holders_once_when_their_shares_are_wrong()
+    {
+        var holders = new Holders();
+        holders.Recorded.Succeeds = false;
+        await File.WriteAllTextAsync(Path.Combine(State, "root.json"), """{"shares":{"set":{"id":"old"}}}""", Cancel);
+        var run = new JobRun(_hsms.Layout, _hsms.Cluster, holders, new ChosenSteps("ask the share holders"));
+        var job = run.Records.Open(new(JobNames.Shares, "id", _hsm.Name, """{"share_set":"{\"id\":\"new\"}"}"""));
+        Assert.True(run.Records.TryWrite(job, new(job.Name, _hsm.Name, job.Id) { State = PartState.NeedsPerson }));
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => run.ContinueAsync(null, Cancel));
+
+        Assert.Contains("has not accepted the shares", refusal.Message);
+        Assert.Single(holders.Recorded.Calls);
+    }
+
+    private Job RenewalOf(params string[] hsms)
+    {
+        var names = new JsonArray([.. hsms.Select(hsm => JsonValue.Create(hsm))]);
+        var arguments = new JsonObject { ["with_cluster"] = true, ["hsms"] = names };
+        return new(JobNames.Certificates, "id", _hsm.Name, arguments.ToJsonString());
     }
 
     private JobTurn TurnOf(Job job, IHsmCommands commands) => new(_hsms.Layout, _hsms.Cluster, _hsm.Deployed, job, commands, _hsms.Folder);

@@ -91,6 +91,40 @@ public sealed class JobViewTests
         Assert.StartsWith(cause ?? "", (stop as RefusalException)?.Message ?? "");
     }
 
+    [Fact]
+    public void Only_a_restart_says_that_it_waits_for_other_machines()
+    {
+        var progress = new ChosenSteps();
+        var away = MemberOf("b", PartState.Waiting) with { Serves = false };
+
+        new JobView(Folder, progress).Show(JobOf(JobNames.Receiver, MemberOf("a", PartState.Waiting), away));
+
+        Assert.Equal("Note: a does its part", progress.Printed);
+    }
+
+    [Fact]
+    public void Stopped_command_says_what_to_do_on_the_other_machine()
+    {
+        var lost = MemberOf("b", PartState.Working) with { Serves = false };
+        var old = MemberOf("b", PartState.Waiting) with { Version = new(0, 10, 0) };
+        var elsewhere = MemberOf("a", PartState.NeedsPerson);
+        var own = MemberOf("b", PartState.Waiting) with { IsHere = true };
+
+        Assert.EndsWith(OwnCommand.Elsewhere("/d", "status"), RemedyOf(JobNames.Restart, lost));
+        Assert.EndsWith(OwnCommand.Elsewhere("/d", "upgrade"), RemedyOf(JobNames.Restart, old));
+        Assert.Contains("Keep the old shares", RemedyOf(JobNames.Shares, lost));
+        Assert.Contains("Keep the former one", RemedyOf(JobNames.Repository, lost));
+        Assert.Contains("sends nothing to the receiver", RemedyOf(JobNames.Receiver, lost));
+        Assert.Null(RemedyOf(JobNames.Restart, elsewhere, own));
+
+        static string? RemedyOf(string job, params JobMember[] members)
+        {
+            var view = new JobView(Folder, ProgressReport.Ignored);
+            var stop = Record.Exception(() => view.RequireProgress(JobOf(job, members), false, isPatienceOver: true));
+            return stop is null ? null : Assert.IsType<RefusalException>(stop).Remedy;
+        }
+    }
+
     private static JobProgress JobOf(string name, params JobMember[] members) => new(new(name, "id", "hsm-a", "{}"), members);
 
     private static JobMember MemberOf(string name, PartState state) =>
