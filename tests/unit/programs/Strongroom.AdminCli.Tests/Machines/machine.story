@@ -43,6 +43,7 @@ $ kms Encrypt '{"KeyId": "$KEY", "Plaintext": "c2VjcmV0"}'
 
 $ machine b
 $ strongroom join $FIRST --token $TOKEN --zone b --machine b --address $MACHINE_ADDRESS --no-wait
+a round trip takes … to a
 2> (code {CODE})
 [exit 1]
 
@@ -147,6 +148,7 @@ $ strongroom machine recover --off a --ignore-newer-backup --as admin --as alice
 $ rm -r c/regions/eu-west-3
 $ strongroom machine recover --off a $ADMINS
 serves on c, which is its only machine now
+Erase the lost machines before they start again.
 $ until kms Decrypt '{"CiphertextBlob": "$BLOB"}'
 "Plaintext": "c2VjcmV0"
 

@@ -56,6 +56,7 @@ public sealed class HsmCreationTests : IDisposable
 
         Assert.Equal(new HashSet<string> { unknown, Layout.Hsm(made), Layout.Hsm(HsmId.Parse(next.Hsm)) }, [.. Directory.GetDirectories(Layout.Hsms)]);
         Assert.Empty(Directory.GetFiles(Layout.Hsm(made)));
+        Assert.True(Directory.Exists(Layout.Cluster(Cluster.Id)));
     }
 
     public void Dispose() => _folder.Dispose();

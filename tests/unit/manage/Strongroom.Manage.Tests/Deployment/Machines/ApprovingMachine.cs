@@ -34,6 +34,9 @@ internal sealed class ApprovingMachine : IAsyncDisposable
     /// <summary>The operations of the open requests, the oldest first.</summary>
     public List<string> Opened { get; } = [];
 
+    /// <summary>The quorums for which requests were opened.</summary>
+    public HashSet<QuorumService> Services { get; } = [];
+
     /// <summary>The state of every open request.</summary>
     public WirePendingRequest Request { get; set; } = new(7, "id", 0, "", "", "", "", 0, false);
 
@@ -59,6 +62,7 @@ internal sealed class ApprovingMachine : IAsyncDisposable
         if (asked.Create && !Opened.Contains(asked.Acts))
         {
             Opened.Add(asked.Acts);
+            Services.Add((QuorumService)asked.Service);
         }
 
         return new(Opened.Contains(asked.Acts) ? [Request with { Acts = asked.Acts }] : []);

@@ -21,6 +21,18 @@ public sealed class StartTrialTests : EmptyDeployment
         Assert.Contains("requires a FIPS provider", trials[HsmB].FipsFault);
     }
 
+    [Fact]
+    public void Advice_after_a_failed_trial_has_a_complete_command()
+    {
+        var hsm = Healthy.Hsm;
+
+        Assert.EndsWith(
+            $"set --dir {Layout.Root} --cluster {hsm.Cluster} --hsm {hsm.Hsm} --shares --external-key KEY",
+            ExternalKeyTrial.HowToRepair(Layout, hsm)
+        );
+        Assert.EndsWith("--fips-module FILE --fips-config FILE", FipsTrial.HowToRepair(Layout));
+    }
+
     [Theory]
     [InlineData(HsmRunState.Sealed)]
     [InlineData(HsmRunState.Starting)]

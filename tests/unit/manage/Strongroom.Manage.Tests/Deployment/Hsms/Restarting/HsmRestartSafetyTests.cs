@@ -64,11 +64,14 @@ public sealed class HsmRestartSafetyTests : IAsyncDisposable
         await ExpectAsync(cause, () => RestartThat(maySeal: true).RequireRestartableAsync(hsm.Deployed, Cancel));
     }
 
-    [Fact]
-    public async Task Hsm_is_not_restarted_when_its_FIPS_module_does_not_load()
+    [Theory]
+    [InlineData("/fips.so", "fips.cnf")]
+    [InlineData("fips.so", "/fips.cnf")]
+    public async Task Hsm_is_not_restarted_when_its_FIPS_module_does_not_load(string module, string config)
     {
         var hsm = _hsms.Add();
-        File.WriteAllText(_hsms.Layout.HsmSettings(hsm.Deployed.Id), """{"fips": {"module": "fips.so", "config": "fips.cnf"} }""");
+        var settings = $$"""{"fips": {"module": "{{module}}", "config": "{{config}}"} }""";
+        File.WriteAllText(_hsms.Layout.HsmSettings(hsm.Deployed.Id), settings);
 
         await ExpectAsync("would not start again: fips.module and", () => RestartThat(maySeal: true).RequireRestartableAsync(hsm.Deployed, Cancel));
     }

@@ -8,6 +8,7 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Moving;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Deployment.Servers.XksServing;
 using Strongroom.Files;
@@ -210,6 +211,9 @@ public sealed class MachineMoveStepsTests(TestHsm hsm)
         await move.RunStepAsync("move-endpoint");
 
         Assert.Equal($"{_address}:443", proxy.Read()!.Listens);
+
+        await move.RunStepAsync("undo");
+        Assert.Equal("127.0.0.1:443", proxy.Read()!.Listens);
     }
 
     [Fact]
@@ -233,6 +237,33 @@ public sealed class MachineMoveStepsTests(TestHsm hsm)
         Assert.True(list.Files.IsTrustLoaded);
         Assert.True(new NextIdentity(list.Files).IsInUse);
         Assert.False(File.Exists(followed));
+        Assert.Contains(SupervisorVerb.Reload, supervisor.Verbs);
+    }
+
+    [Fact]
+    public async Task Member_keeps_running_while_etcd_refuses_to_remove_it_for_a_minute()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader voter voter");
+        var (clock, cancel) = (new TestClock(), TestContext.Current.CancellationToken);
+        var next = new NextIdentity(cluster.List.Files);
+        next.Create(cluster.List.Member, _address);
+        var move = new MemberMove(cluster.Layout, next, _address, clock);
+        cluster.Members.CutOff.UnionWith(cluster.All.Select(machine => machine.EtcdAddress));
+
+        var leaving = move.LeaveAsync(cancel);
+        await Task.WhenAny(leaving, clock.NextWaitAsync());
+        clock.Advance(TimeSpan.FromSeconds(59));
+        await Task.WhenAny(leaving, clock.NextWaitAsync());
+        Assert.False(leaving.IsCompleted);
+        clock.Advance(TimeSpan.FromSeconds(2));
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => leaving.WaitAsync(Waiting.Limit, cancel));
+        Assert.StartsWith("etcd has not changed its members", refusal.Message);
+        Assert.NotNull(MachineList.Require(cluster.Layout).Member.Peers);
+
+        // The member must not run while its data and its identity are replaced.
+        await move.SwitchAsync(cancel).WaitAsync(Waiting.Limit, cancel);
+        Assert.Null(MachineList.Require(cluster.Layout).Member.Peers);
     }
 
     private async Task<ChosenSteps> BeginAsync(MachineFolder machine)

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines;
@@ -31,6 +32,8 @@ public sealed class StoreMoveTests : IDisposable
         await File.WriteAllTextAsync(database, "", TestContext.Current.CancellationToken);
         Assert.StartsWith("The HSMs still use", await move.ReadRefusalAsync("delete-sqlite"));
         Assert.True(File.Exists(database));
+        var invalid = await MoveOf("A").Procedure.ReadRefusalAsync("check the store, the address and the ports");
+        Assert.StartsWith("'A' can't be the name", invalid);
 
         await File.WriteAllTextAsync(
             Path.Combine(Directory.GetDirectories(_machine.Layout.Hsms).Single(), "hsm.json"),
@@ -43,6 +46,10 @@ public sealed class StoreMoveTests : IDisposable
     [Fact]
     public async Task Repetition_keeps_the_name_and_skips_what_is_done()
     {
+        var first = MoveOf("a").Procedure;
+        var beginning = first with { Steps = first.Steps[..4] };
+        Assert.EndsWith(", make a backup, stop, copy", await beginning.ListPendingAsync());
+
         _machine.Save(_machine.Cluster with { Member = new("a", "127.0.0.1", "store") { Transfer = StoreMove.Command } });
         Assert.Equal("stop, copy, start, delete-sqlite", await MoveOf("a").Procedure.ListPendingAsync());
         _machine.ChangeMember(member => member with { Transfer = null });
@@ -86,6 +93,7 @@ public sealed class StoreMoveTests : IDisposable
         machine.AddMember($"{address}");
         var move = new StoreMove(machine.Layout, null, "a", new RecordedHsmCommands(), machine, TimeProvider.System).Procedure;
 
+        Assert.Contains("move-endpoint", await move.ListPendingAsync());
         files.Write(endpoint with { PlainHttp = true });
         Assert.Equal("127.0.0.1 Warning Command Command", await MoveAsync());
 
@@ -95,6 +103,14 @@ public sealed class StoreMoveTests : IDisposable
         Assert.Contains($" --address {address} ", machine.Reports[2].Text);
 
         File.Delete(files.InstalledAuthority);
+        using (var taken = new TcpListener(address, endpoint.Port))
+        {
+            taken.Start();
+            Assert.Equal("127.0.0.1 Warning Command Command", await MoveAsync());
+        }
+
+        // A process that another test is just starting may hold the closed socket for a moment.
+        await Waiting.UntilAsync(() => HsmAddress.TryBind(address, endpoint.Port) is null);
         Assert.Equal($"{address} Done Line", await MoveAsync());
 
         async Task<string> MoveAsync()
@@ -137,6 +153,9 @@ public sealed class StoreMoveTests : IDisposable
 
         var member = MachineList.Find(_machine.Layout)!.Member;
         Assert.Equal("first 192.0.2.7 store move", $"{member.Name} {member.Address} {member.Transfer}");
+
+        await MoveOf("first").Procedure.RunStepAsync("stop");
+        Assert.Equal(member.Store, MachineList.Find(_machine.Layout)!.Member.Store);
     }
 
     private StoreMove MoveOf(string name) => new(_machine.Layout, null, name, new RecordedHsmCommands(), _progress, new TestClock());

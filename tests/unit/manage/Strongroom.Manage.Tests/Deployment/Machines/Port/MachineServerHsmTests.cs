@@ -1,15 +1,21 @@
+using System.Security.Cryptography;
 using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Port;
 using Strongroom.Deployment.Machines.Removing;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Manage.Tests.Deployment.Processes;
+using Strongroom.Pkcs11;
+using Strongroom.Store;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines.Port;
@@ -129,6 +135,104 @@ public sealed class MachineServerHsmTests : IAsyncDisposable
 
         Assert.Equal(("no store", apis), (state!.Hsm, state.Apis));
         Assert.Null(state.Faults);
+    }
+
+    [Fact]
+    public async Task Port_opens_again_when_its_listener_ends_or_the_machine_gets_another_etcd()
+    {
+        var starts = 0;
+        var server = ServerThat(
+            async (_, _, _, ending) =>
+            {
+                var start = Interlocked.Increment(ref starts);
+                if (start == 2)
+                {
+                    _hsms.Folder.ChangeMember(member => member with { Store = "next" });
+                }
+
+                if (start > 1)
+                {
+                    await Waiting
+                        .ForeverAsync(ending)
+                        .ConfigureAwait(
+                            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
+                        );
+                }
+            },
+            () => null
+        );
+
+        using var stop = new CancellationTokenSource();
+        var running = server.RunAsync(stop.Token);
+        await Waiting.UntilAsync(() => Volatile.Read(ref starts) == 3);
+        await stop.CancelAsync();
+        await running;
+
+        // Without a running member, the port stays closed.
+        _hsms.Folder.ChangeMember(member => member with { Peers = null });
+        using var stopAgain = new CancellationTokenSource();
+        running = server.RunAsync(stopAgain.Token);
+        await stopAgain.CancelAsync();
+        await running;
+        Assert.Equal(3, starts);
+    }
+
+    // Callers give up after a 400, and try again after a 503.
+    [Fact]
+    public async Task Status_of_a_failed_call_says_whether_a_repetition_can_help()
+    {
+        (Exception Failure, int Status)[] cases =
+        [
+            (new RefusalException("refused"), 400),
+            (new CryptographicException(), 400),
+            (new ArgumentException("The value is wrong."), 400),
+            (new HsmRefusedException("", Ckr.ArgumentsBad, "refused"), 400),
+            (new HsmRefusedException("", Ckr.FunctionRejected, "refused"), 400),
+            (new HsmRefusedException("", Ckr.DeviceError, "failed"), 503),
+            (new RefusalException("away", Problem.Unavailable), 503),
+            (new RefusalException("conflict", Problem.NotCommitted), 503),
+            (new StoreAwayException("away"), 503),
+            (new HsmUnreachableException("away", mayHaveTakenEffect: false), 503),
+            (new IOException(), 503),
+        ];
+        var next = cases[0].Failure;
+        var listening = new TaskCompletionSource<ControlAnswers>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var server = ServerThat(
+            (_, _, answers, ending) =>
+            {
+                listening.TrySetResult(answers);
+                return Waiting.ForeverAsync(ending);
+            },
+            () => throw next
+        );
+        using var stop = new CancellationTokenSource();
+        var running = server.RunAsync(stop.Token);
+        var control = new ControlPlaneClient(_hsms.Layout, await listening.Task.WaitAsync(Waiting.Limit, Cancel));
+
+        List<int> statuses = [];
+        foreach (var (failure, _) in cases)
+        {
+            next = failure;
+            var reply = await Waiting.ForAsync(
+                () => control.AskAsync(PortRequests.Call, new PortCall("/state", null, "127.0.0.1", []), Cancel),
+                answer => !answer.Body.AsSpan().StartsWith("This machine does not find its state"u8)
+            );
+            statuses.Add(reply.Status);
+        }
+
+        await stop.CancelAsync();
+        await running;
+        Assert.Equal(cases.Select(one => one.Status), statuses);
+    }
+
+    // The report of its servers fails, which must not hide the rest of the state.
+    private MachineServer ServerThat(MachineServer.Listen listen, Func<MachineSpeed?> readSpeed)
+    {
+        var reports = Task.FromException<ChildReport[]?>(new IOException());
+        return new(_hsms.Layout, _keeper, listen, _ => reports, Diagnose, NullLoggerFactory.Instance, _clock)
+        {
+            ReadSpeed = readSpeed,
+        };
     }
 
     private void AddEndpoint()

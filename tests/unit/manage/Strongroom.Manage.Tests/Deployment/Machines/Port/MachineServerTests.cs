@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Machines;
@@ -83,6 +84,44 @@ public sealed class MachineServerTests
         var refusal = Assert.IsType<RefusalException>(failure);
         Assert.Equal("The control plane has no such request.", refusal.Message);
         Assert.Equal(Problem.Unavailable, refusal.Problem);
+    }
+
+    [Fact]
+    public async Task Port_passes_on_the_caller_and_its_load_but_no_body_above_the_limit()
+    {
+        using var folder = new MachineFolder();
+        var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
+        folder.AddMember($"{address}");
+        var (files, text) = (folder.List.Files, MachineJson.Default.String);
+        var noted = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var answers = new ControlAnswers();
+        answers.Add(PortRequests.NoteLimit, use => noted.TrySetResult(use.Name));
+        answers.Add(PortRequests.Call, call =>
+        {
+            var seen = $"{call.Path} {call.MachineName} {call.From} {call.Body.Length}";
+            return new PortReply(200, JsonSerializer.SerializeToUtf8Bytes(seen, text));
+        });
+        var control = new ControlPlaneClient(folder.Layout, answers);
+        string[] arguments = [$"{address}:{MachinePort.Port}", files.Certificate, files.Key];
+        using var stop = new CancellationTokenSource();
+        var running = MachineListener.RunAsync(control, arguments, NullLoggerFactory.Instance, stop.Token);
+        try
+        {
+            // JSON adds two quotes.
+            var longest = new string('x', MachinePort.MaxMessageBytes - 2);
+            var port = new MachinePort(address, MachinePort.PinOf(files.ReadCertificate()));
+            var whole = await port.AskAsync("join?machine=b", longest, text, text, Cancel);
+            var tooLong = await port.AskAsync("join?machine=b", longest + "x", text, text, Cancel);
+
+            Assert.Equal($"/join b 127.0.0.1 {MachinePort.MaxMessageBytes}", whole);
+            Assert.Equal("/join b 127.0.0.1 0", tooLong);
+            Assert.Equal("machines-connections", await noted.Task.WaitAsync(Waiting.Limit, Cancel));
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await running;
+        }
     }
 
     private static async Task AssertRejectedAsync(MachinePort port, string path, string body, string cause)

@@ -1,5 +1,6 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Machines.Recovering;
@@ -40,6 +41,11 @@ public sealed class MachineRecoveryStepsTests
         journal.Change(Command, MachineFolder.ClusterName, _ => new(Command, MachineFolder.ClusterName, [], "stop"));
         Assert.Equal(($"stop, copy, {Acceptance}", true), (await procedure.ListPendingAsync(), procedure.HasBegun!()));
 
+        // The lost machines are still listed, but they are not new ones.
+        await recovery.RunAsync(TestContext.Current.CancellationToken);
+        Assert.Single(journal.Read());
+        progress.Lines.Clear();
+
         machine.ChangeMember(member => member with { Transfer = null, Store = "next" });
         Assert.Equal(Acceptance, await procedure.ListPendingAsync());
 
@@ -67,9 +73,11 @@ public sealed class MachineRecoveryStepsTests
         machine.AddMember();
         new ForkReport("1/9") { HasHistory = true }.Write(machine.List);
         var procedure = new MachineRecovery(machine.Layout, ["b"], new RecordedHsmCommands(), () => [], machine, new TestClock()).Procedure;
+        var export = Directory.CreateDirectory(RecoveryFiles.ExportFolder(machine.List)).FullName;
 
         var refusal = await procedure.ReadRefusalAsync("check that no backup is newer than this copy");
 
+        Assert.False(Directory.Exists(export));
         Assert.Equal($"This machine's copy of the store has no records of {MachineFolder.ClusterName}.", refusal);
     }
 
@@ -82,6 +90,9 @@ public sealed class MachineRecoveryStepsTests
         var procedure = new MachineRecovery(hsms.Layout, ["b"], new RecordedHsmCommands(), () => [], hsms.Folder, clock).Procedure;
         await procedure.RunStepAsync("confirm").WaitAsync(Waiting.Limit, TestContext.Current.CancellationToken);
 
+        // An HSM of another cluster does not count.
+        hsms.Folder.Save(new DeployedCluster("cluster-zzzzzzzzzzz", "FIPS", default));
+        hsms.Add();
         hsm.Enter(HsmState.Sealed);
         var confirming = procedure.RunStepAsync("confirm");
         await Waiting.UntilAsync(() =>
@@ -159,9 +170,40 @@ public sealed class MachineRecoveryStepsTests
         WireAdminWord[] admins = [new("alice", default, default)];
         var commands = new RecordedHsmCommands();
         var recovery = new MachineRecovery(hsms.Layout, ["b"], commands, () => admins, hsms.Folder, clock);
+        var export = Directory.CreateDirectory(RecoveryFiles.ExportFolder(hsms.Folder.List)).FullName;
 
         await recovery.Procedure.RunStepAsync("check the admins' passwords");
 
         Assert.Equal($"alice {side.Cluster}", Assert.Single(checks));
+        Assert.False(Directory.Exists(export));
+    }
+
+    [Fact]
+    public async Task Recovery_continues_with_one_hsm_and_names_the_folder_of_the_other()
+    {
+        using var machine = new MachineFolder();
+        machine.AddMember();
+        var (layout, clock) = (machine.Layout, new TestClock());
+        var (first, second) = (machine.AddHsm(), machine.AddHsm(zone: "b"));
+        new ForkReport("1/9") { HasHistory = true }.Write(machine.List);
+        var side = new ForkSides(layout, machine.List, clock).Own;
+        await StoredSide.WriteAsync(Path.GetDirectoryName(side.Cluster)!, "head=5a");
+        var progress = new RefusingProgress();
+        var recovery = new MachineRecovery(layout, ["b"], new RecordedHsmCommands(), () => [], progress, clock);
+
+        await recovery.Procedure.RunStepAsync("stop");
+        var warning = await recovery.Procedure.ReadRefusalAsync("copy");
+
+        Assert.True(MachineList.Find(layout)!.Member is { Transfer: Command, IsRecovering: true });
+        Assert.Equal(first.Hsm, Assert.Single(DeploymentFile.Read(layout).Hsms).Hsm);
+        Assert.True(File.Exists(Path.Combine(layout.Hsm(first.Id), "recovered")));
+        Assert.StartsWith($"{second.Hsm} is not a part of the recovered cluster.", warning);
+        Assert.Contains($"Delete {layout.Hsm(second.Id)} afterwards", warning);
+    }
+
+    // Ends a step at its first report, before the step starts etcd.
+    private sealed class RefusingProgress : IProgress<ProgressReport>
+    {
+        public void Report(ProgressReport value) => throw new RefusalException(value.Text);
     }
 }

@@ -35,11 +35,22 @@ public sealed class MachineRecoveryTests(TestHsm hsm)
         cluster.Report("b", null);
         Assert.Null(await FindRefusalAsync(cluster, "b"));
 
+        // A sparse file takes no room itself.
+        using (var database = File.OpenHandle(cluster.List.Data.Database, FileMode.Open, FileAccess.Write))
+        {
+            RandomAccess.SetLength(database, new DriveInfo(cluster.List.Files.Folder).AvailableFreeSpace);
+        }
+
+        Assert.Contains("but a copy of the store needs", await FindRefusalAsync(cluster, "b"));
+
         File.Delete(cluster.List.Data.Database);
         Assert.StartsWith("This machine has no copy of the store", await FindRefusalAsync(cluster, "b"));
 
         File.Delete(cluster.List.Notes.MachinesFile);
         Assert.StartsWith("Cannot check that the other machines are off", await FindRefusalAsync(cluster, "b"));
+
+        cluster.Folder.ChangeMember(member => member with { Address = "192.0.2.1" });
+        Assert.StartsWith("This machine no longer has its address 192.0.2.1.", await FindRefusalAsync(cluster, "b"));
     }
 
     private static async Task<string?> FindRefusalAsync(ScriptedCluster cluster, string lost)

@@ -35,6 +35,11 @@ public sealed class RecoveryLossBackupTests : IDisposable
         File.Delete(_machine.Site.PathOf('b', ".backup"));
         Assert.Null(await FindRefusalAsync());
 
+        var manifest = _machine.Site.PathOf('b', ".json");
+        File.Delete(manifest);
+        File.CreateSymbolicLink(manifest, "missing");
+        Assert.StartsWith($"{BackupSite.IdOf('b')} may be newer than this machine's copy", await FindRefusalAsync());
+
         Directory.Delete(_machine.Site.Settings.Store, recursive: true);
         Assert.StartsWith("Cannot look for a newer backup", await FindRefusalAsync());
     }
@@ -76,6 +81,14 @@ public sealed class RecoveryLossBackupTests : IDisposable
         _machine.Site.Put(BackupSite.Entry('b') with { Position = new(1, 20) { Proof = proof } });
 
         Assert.Equal(isRefused, await FindRefusalAsync() is not null);
+    }
+
+    [Fact]
+    public async Task Newer_backup_with_a_proof_counts_when_there_is_no_fork()
+    {
+        _machine.Site.Put(BackupSite.Entry('b') with { Position = new(1, 20) { Proof = "AAAA" } });
+
+        Assert.StartsWith(BackupSite.IdOf('b'), await FindRefusalAsync());
     }
 
     [Fact]

@@ -35,6 +35,13 @@ public sealed class MachineRemovalStepsTests(TestHsm hsm)
         // An interrupted run has finished with c.
         var repeated = await BeginAsync(cluster, "b c");
         Assert.False(await repeated[RemoveMembers].IsDone!(Cancel));
+
+        // That run has not treated c as stolen.
+        cluster.List.Change(cluster.All[1], machine => machine with { IsStolen = true });
+        var progress = new ChosenSteps("find the machines");
+        var theft = new MachineRemoval(cluster.Layout, ["b", "c"], progress, TimeProvider.System) { IsStolen = true };
+        var late = await Assert.ThrowsAsync<RefusalException>(() => theft.RunAsync(Cancel));
+        Assert.StartsWith("Login tickets may still be valid, because the HSMs of c may", late.Message);
     }
 
     [Theory]
@@ -125,6 +132,32 @@ public sealed class MachineRemovalStepsTests(TestHsm hsm)
         Assert.StartsWith("etcd has no member on c", cluster.Folder.Reports[^1].Text);
     }
 
+    [Fact]
+    public async Task Removal_waits_for_a_member_that_falls_silent_but_not_for_a_joining_machine()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader voter voter voter learner");
+        cluster.List.Change(cluster.All[2], machine => machine with { Stage = MachineStage.Leaving });
+        cluster.List.Change(cluster.All[4], machine => machine with { Stage = MachineStage.Joining });
+        var current = cluster.Trust(cluster.List.Read());
+        cluster.Report("d", null);
+        cluster.Report("e", null);
+        var steps = await BeginAsync(cluster, "c");
+        cluster.Report("b", null);
+
+        var running = steps[AwaitRestarts].Run(Cancel);
+        await Task.WhenAny(running, _clock.NextWaitAsync());
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        await Task.WhenAny(running, _clock.NextWaitAsync());
+        Assert.False(running.IsCompleted);
+        var warnings = cluster.Folder.Reports.Select(report => report.Text.Split(',')[0]);
+        Assert.Equal("b does not answer, d does not answer", string.Join(", ", warnings));
+
+        cluster.Report("b", current);
+        cluster.Report("d", current);
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        await running.WaitAsync(Waiting.Limit, Cancel);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -184,6 +217,7 @@ public sealed class MachineRemovalStepsTests(TestHsm hsm)
     {
         var running = step.Run(Cancel);
         await Task.WhenAny(running, _clock.NextWaitAsync());
+        Assert.False(running.IsCompleted);
         _clock.Advance(TimeSpan.FromSeconds(121));
         return await Assert.ThrowsAsync<RefusalException>(() => running.WaitAsync(Waiting.Limit, Cancel));
     }

@@ -33,6 +33,17 @@ public sealed class MachineRemovalTheftTests(TestHsm hsm)
         Assert.StartsWith("The request 7", waiting.Message);
         Assert.Equal(new[] { all[2], all[1] }.Select(machine => MachineRemoval.OperationsOf(machine, own.List.Cluster, isStolen: true)), own.Opened);
 
+        // The admins see all requests before the command waits for the first one.
+        var progress = new ChosenSteps("find the machines", Approvals);
+        var both = new MachineRemoval(own.Layout, ["b", "c"], progress, TimeProvider.System)
+        {
+            IsStolen = true,
+            Waits = false,
+        };
+        await Assert.ThrowsAsync<RefusalException>(() => both.RunAsync(TestContext.Current.CancellationToken));
+        Assert.StartsWith("Line: The request 7 ", progress.Lines[^1]);
+        Assert.Equal(QuorumService.Cluster, Assert.Single(own.Services));
+
         own.Request = own.Request with { Missing = 0 };
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => RemoveAsync(own, "b", isStolen: false, Approvals));
         Assert.Equal("Request 7 already asks to remove b as stolen.", refusal.Message);
@@ -47,6 +58,11 @@ public sealed class MachineRemovalTheftTests(TestHsm hsm)
                 + "replace the KMS's keys, make a backup, take them off the list of machines",
             stolen.Whole.ListWithoutLock()
         );
+
+        // The removal waits for neither the leaving machine nor a joining one.
+        cluster.Report("b", null);
+        own.List.Change(all[2], machine => machine with { Stage = MachineStage.Joining });
+        Assert.DoesNotContain("finishes only when", (await RemoveAsync(own, "b", isStolen: true, Approvals)).Printed);
     }
 
     [Fact]

@@ -33,6 +33,20 @@ public sealed class LinkHistoryTests
         Assert.Equal(isSlow, link.IsSlow);
     }
 
+    [Fact]
+    public void Link_that_has_just_become_long_is_described_by_its_last_trips()
+    {
+        var link = new LinkHistory();
+        link.Add([new(TimeSpan.FromMilliseconds(1))]);
+        for (var round = 0; round < 4; round++)
+        {
+            link.Add([new(TimeSpan.FromMilliseconds(300 - round))]);
+        }
+
+        Assert.True(link.IsNewlySlow);
+        Assert.Equal("a round trip to b takes 297 ms", link.Describe("b"));
+    }
+
     // Each link first has four rounds of the first time.
     [Theory]
     [InlineData(149, 149, 1, false)]

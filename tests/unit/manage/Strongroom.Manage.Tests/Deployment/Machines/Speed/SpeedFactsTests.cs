@@ -36,6 +36,10 @@ public sealed class SpeedFactsTests
         Assert.EndsWith("leaves the calls to c", facts.Diagnose().Last().Text, StringComparison.Ordinal);
         Assert.Empty((facts with { Links = [] }).Faster);
 
+        // A faster machine shows that the only link is not to blame.
+        var withOneLink = facts with { Links = facts.Links[..1], HasSilentMachine = true };
+        Assert.Equal("link-slow", withOneLink.Diagnose().First().Kind.Code);
+
         static SpeedFacts.Report ReportOf(string name, int sync)
         {
             var state = ScriptedCluster.Serving with { Speed = new(TimeSpan.FromMilliseconds(sync), IsSlow: false) };
