@@ -136,6 +136,9 @@ $ strongroom apply wanted.json --yes
 2> An admin must approve changes of the cluster's HSMs
 2> Repeat the command with --as admin.
 [exit 1]
+$ strongroom apply wanted.json --yes $ADMIN
+! Repeat the command with --as admin.
+[exit 1]
 $ strongroom apply wanted.json --yes $ADMINS
 $ strongroom hsm list
 $FIRST a … ACTIVE
@@ -143,6 +146,19 @@ $FIRST a … ACTIVE
 ! $SECOND
 $ strongroom apply wanted.json
 is as wanted.json says
+
+# The audit log of a removed HSM stays readable. Without it, a search says that it is incomplete.
+$ strongroom audit list $ADMIN
+$SECOND
+$ mv a/audit-of-lost-hsms kept-logs
+$ strongroom audit list --failures $ADMIN
+2> The events of $SECOND …are missing
+! {"gap":
+[exit 2]
+$ strongroom audit list --failures --json $ADMIN
+2> {"gap":{"log":"$SECOND"
+[exit 2]
+$ mv kept-logs a/audit-of-lost-hsms
 
 $ strongroom hsm zeroize hsm-abcdefghijk --yes
 2> has no HSM hsm-abcdefghijk. Nothing was zeroized.

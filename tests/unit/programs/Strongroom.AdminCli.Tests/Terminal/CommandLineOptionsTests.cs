@@ -94,6 +94,17 @@ public sealed class CommandLineOptionsTests
     }
 
     [Fact]
+    public void Output_file_does_not_replace_a_file_that_appears_while_it_is_written()
+    {
+        using var folder = new TemporaryDirectory();
+        using var output = OutputFile.Open(RealCommands.Parse("backup", "create", "--out", folder["file"]))!;
+        File.WriteAllText(folder["file"], "other");
+
+        Assert.Throws<IOException>(output.Keep);
+        Assert.Equal("other", File.ReadAllText(folder["file"]));
+    }
+
+    [Fact]
     public void Program_is_named_by_its_path_when_the_shell_would_not_find_it()
     {
         using var folder = new IdleFolder("PATH=missing");
@@ -107,5 +118,13 @@ public sealed class CommandLineOptionsTests
         using var folder = new IdleFolder("STRONGROOM_ETCD_USER=sr-etcd");
 
         Assert.Equal("sr-etcd", IdleFolder.Parse("status").Layout().EtcdUserName);
+    }
+
+    [Fact]
+    public void Repeated_command_leaves_out_default_values()
+    {
+        var parsed = RealCommands.Parse("logs", "--follow", "--dir", "/srv");
+
+        Assert.Equal("strongroom logs --dir /srv --follow", CalledCommand.Again(parsed));
     }
 }

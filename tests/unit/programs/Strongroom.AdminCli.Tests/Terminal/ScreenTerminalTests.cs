@@ -1,11 +1,16 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
 using Spectre.Console;
 using Spectre.Console.Rendering;
+using Strongroom.AdminCli.Status;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.AdminCli.Tests.CommandOptions;
 using Strongroom.AdminCli.Tests.Stories;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Metrics;
 
 namespace Strongroom.AdminCli.Tests.Terminal;
 
@@ -32,6 +37,34 @@ public sealed class ScreenTerminalTests
         });
 
         Assert.Equal(text, printed.Text);
+        Assert.Equal(width == 9, printed.Results.Contains("two/yellow\n\n", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Long_command_stays_in_one_line_so_that_it_can_be_copied()
+    {
+        var command = string.Join(' ', Enumerable.Repeat("word", 100));
+
+        var printed = await OnTerminalAsync(80, () => Screen.Command(command));
+
+        Assert.Equal($"$ {command}", printed.Text);
+        Assert.InRange(Screen.Results.Profile.Width, 10_000, int.MaxValue);
+        Assert.InRange(Screen.Errors.Profile.Width, 10_000, int.MaxValue);
+    }
+
+    [Fact]
+    public async Task Each_step_gets_its_own_spinner()
+    {
+        var printed = await OnTerminalAsync(80, () =>
+        {
+            var progress = new ScreenProgress();
+            progress.Report(new(ProgressKind.StepBegan, "[first]"));
+            progress.Report(new(ProgressKind.StepEnded, ""));
+            progress.Report(new(ProgressKind.StepBegan, "[second]"));
+            progress.Report(new(ProgressKind.StepEnded, ""));
+        });
+
+        Assert.Matches(@"(?s)\[first\].*\[second\]", printed.Results);
     }
 
     [Fact]
@@ -101,6 +134,41 @@ public sealed class ScreenTerminalTests
             StoryProcess.OpenInput(keys).Dispose();
             Screen.Line(System.Text.Encoding.UTF8.GetString(SecretInput.Read(null, "Password", confirm: isNew)));
         }
+    }
+
+    [Fact]
+    public async Task Status_is_green_only_for_parts_that_serve()
+    {
+        HsmStatus hsm = new("h", "c", HsmRunState.Active, "", "file", "", null, true, 1, 1, 0, 0, 0, HsmReport.None);
+        HsmStatus[] hsms =
+        [
+            hsm,
+            hsm with { Cause = "no store" },
+            hsm with { State = HsmRunState.Sealed },
+            hsm with { State = HsmRunState.Down, IsSilent = true },
+            hsm with { State = HsmRunState.Down },
+            hsm with { State = HsmRunState.Failed },
+            hsm with { State = HsmRunState.Unaccepted },
+        ];
+        var status = new DeploymentStatus("/srv", 1, hsms)
+        {
+            Etcd = [new("one", EtcdState.Healthy, "", 0, 0, ""), new("two", EtcdState.CutOff, "", 0, 0, "")],
+            Elsewhere =
+            [
+                new("hsm-c", CloudHsmState.Active, "", "", "c"),
+                new("hsm-d", CloudHsmState.Degraded, "", "", "d") { IsSealed = true },
+                new("hsm-e", CloudHsmState.Degraded, "", "", "e"),
+            ],
+        };
+
+        var printed = await OnTerminalAsync(200, () =>
+        {
+            using var recorded = new RenderHookScope(AnsiConsole.Console, new Recorder(Console.Out, 200));
+            StatusTables.Show(status, new([]));
+        });
+
+        var colours = printed.Text.Split('\n').Select(line => Regex.Match(line, "/(green|yellow|red)").Value);
+        Assert.Equal("/green/yellow/yellow/yellow/red/red/red/green/red/green/yellow/red", string.Concat(colours));
     }
 
     private static Task<Printed> OnTerminalAsync(int width, Action print) =>

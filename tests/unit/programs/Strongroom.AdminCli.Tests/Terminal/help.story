@@ -17,3 +17,10 @@ $ strongroom version
 ! "version"
 $ strongroom help vault token
 Example: strongroom vault token create db1
+
+# The words of an @FILE are arranged like typed ones.
+$ printf '%s\n' --dir $STRONGROOM_DIR quorum show > words
+$ strongroom @words
+These admins can approve
+$ strongroom help hsm remove
+Example: strongroom hsm delete

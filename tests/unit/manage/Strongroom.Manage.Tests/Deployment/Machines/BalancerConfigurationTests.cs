@@ -1,5 +1,6 @@
 using System.Net;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines;
@@ -129,6 +130,33 @@ public sealed class BalancerConfigurationTests : IDisposable
             hsms.Store(hsms.Stored.With(Machine.Kind, machine));
         }
     }
+
+    [Fact]
+    public async Task Configuration_does_not_wait_for_the_kms_of_another_cluster()
+    {
+        await using var hsms = new ScriptedHsms();
+        hsms.Folder.AddMember();
+        hsms.Add();
+        ReportingKms.WriteRecord(hsms.Layout, "cluster-zzzzzzzzzzz");
+        hsms.Store(hsms.Stored.With(Machine.Kind, MachineFolder.Named('a')));
+
+        var configuration = await BalancerConfiguration.ReadAsync(hsms.Layout, TestContext.Current.CancellationToken);
+
+        Assert.Contains("machine: \"a\"", configuration.OfPrometheus(), StringComparison.Ordinal);
+        Assert.Throws<RefusalException>(() => configuration.OfHaproxy(null));
+    }
+
+    [Theory]
+    [InlineData("mode tcp")]
+    [InlineData("hard-stop-after 5s")]
+    [InlineData("timeout connect 1s")]
+    [InlineData("timeout check 3s")]
+    [InlineData("timeout client 1h")]
+    [InlineData("timeout server 1h")]
+    [InlineData("retries 2")]
+    [InlineData("option redispatch 1")]
+    public void Haproxy_passes_tls_on_and_leaves_only_lost_machines(string line) =>
+        Assert.Contains(line, _configuration.OfHaproxy(null).Split('\n', StringSplitOptions.TrimEntries));
 
     public void Dispose() => _folder.Dispose();
 }

@@ -44,6 +44,15 @@ public sealed class JoinTokenTests : IDisposable
     }
 
     [Fact]
+    public void Token_cannot_be_created_with_only_the_public_certificate()
+    {
+        var (otherKey, _) = MemberFiles.Generate("a", IPAddress.Loopback);
+        File.WriteAllText(_files.Key, otherKey);
+
+        Assert.False(_token.IsOf(_cluster, _files));
+    }
+
+    [Fact]
     public void Token_with_any_changed_character_is_refused()
     {
         foreach (var (at, other) in Enumerable.Range(0, _token.Text.Length).SelectMany(at => "bB_ =é".Select(other => (at, other))))

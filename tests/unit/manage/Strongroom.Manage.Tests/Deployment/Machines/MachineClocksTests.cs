@@ -33,6 +33,7 @@ public sealed class MachineClocksTests
         var own = Assert.Single((await MachineClocks.ReadAsync(machine.List, TestContext.Current.CancellationToken)).Offsets);
 
         Assert.Equal(("a", TimeSpan.Zero), (own.Key, own.Value));
+        Assert.Empty((await MachineClocks.ReadAsync(null, TestContext.Current.CancellationToken)).Offsets);
     }
 
     [Theory]
@@ -44,6 +45,7 @@ public sealed class MachineClocksTests
     [InlineData(new[] { 0, -300, -300 }, "a", "a", -300, -300)]
     [InlineData(new[] { 0, 180, 180 }, "a", "a", 180, 180)]
     [InlineData(new[] { 0, 60, 120 }, "abc", "", 60, 60)]
+    [InlineData(new[] { 5, 0, 3, 2 }, "ab", "", 2, 3)]
     [InlineData(new[] { 0, 0, 0, 60, 60 }, "de", "de", 0, 0)]
     public void Most_clocks_decide(int[] minutes, string named, string unready, int earliest, int latest)
     {

@@ -45,6 +45,8 @@ public sealed class PrometheusTargetsTests : IDisposable
         var files = new EndpointFiles(_machine.Layout);
         files.CreateFolder();
         files.Write(new EndpointRecord(EndpointRecord.CurrentFormat, endpoint, 2226, "xx-central-1", PlainHttp: false));
+        var proxy = new XksRecord(XksRecord.CurrentFormat, "c", "192.0.2.8:443", "c", "k", "u", "p");
+        XksSetup.FileOf(_machine.Layout).Change(_ => proxy);
 
         var text = await ReadAsync();
 

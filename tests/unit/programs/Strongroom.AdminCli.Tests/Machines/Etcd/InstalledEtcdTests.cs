@@ -1,8 +1,12 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using Strongroom.AdminCli.Tests.Procedures;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 
@@ -22,6 +26,8 @@ public sealed class InstalledEtcdTests : IDisposable
         _layout = new(_folder["dir"]);
         _layout.Create();
     }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     public void Dispose() => _folder.Dispose();
 
@@ -61,6 +67,15 @@ public sealed class InstalledEtcdTests : IDisposable
             program.FindObstacle()
         );
 
+        Assert.NotNull(program.FindObstacle());
+        Assert.Single(File.ReadAllLines(files.Log));
+
+        // The member stays stopped even when its log can't be written.
+        File.Delete(files.Log);
+        Directory.CreateDirectory(files.Log);
+        upgrade.NoteRunning(new(3, 3, 27));
+        Assert.EndsWith("with the installed etcd 3.5.26", program.FindObstacle(), StringComparison.Ordinal);
+
         upgrade.NoteRunning(new(3, 4, 30));
         Assert.Null(program.FindObstacle());
     }
@@ -76,6 +91,8 @@ public sealed class InstalledEtcdTests : IDisposable
 
         await CheckAsync("a");
         Assert.StartsWith("'A' can't be the name", await ReadRefusalAsync("A"), StringComparison.Ordinal);
+        Assert.StartsWith("'A' can't be the name", await RefuseCreationAsync("A"), StringComparison.Ordinal);
+        Assert.Contains("port 2223", await RefuseCreationAsync("a"), StringComparison.Ordinal);
 
         peers.Start();
         Assert.Contains("port 2380", await ReadRefusalAsync("a"), StringComparison.Ordinal);
@@ -85,10 +102,102 @@ public sealed class InstalledEtcdTests : IDisposable
 
         Task CheckAsync(string name) => etcd.CheckAsync(name, address, TestContext.Current.CancellationToken);
 
+        async Task<string> RefuseCreationAsync(string name)
+        {
+            var creation = etcd.CreateAsync(Cluster, name, address, Cancel);
+            var refusal = await Assert.ThrowsAsync<RefusalException>(() => creation);
+            Assert.Null(MachineList.Find(_layout));
+            return refusal.Message;
+        }
+
         async Task<string> ReadRefusalAsync(string name)
         {
             var refusal = await Assert.ThrowsAsync<RefusalException>(() => CheckAsync(name));
             return refusal.Message;
         }
+    }
+
+    [Fact]
+    public async Task New_etcd_keeps_its_source_and_is_used_only_when_it_is_filled()
+    {
+        var address = $"{HsmAddress.Choose(new HashSet<string>())}";
+        var list = SaveMember(Member with { Address = address, Transfer = "store move" });
+        var hsm = new HsmRecord("hsm-aaaaaaaaaaa", Cluster.Cluster, address, "file", "a");
+        var learned = Path.Combine(Directory.CreateDirectory(_layout.Hsm(hsm.Id)).FullName, "etcd-members.json");
+        DeploymentFile.Change(_layout, deployment => deployment with { Hsms = [hsm] });
+        await File.WriteAllTextAsync(learned, "{}", Cancel);
+        await File.WriteAllTextAsync(_layout.HsmSettings(hsm.Id), """{"store":"old"}""", Cancel);
+        var attempt = Directory.CreateDirectory(list.Files.DataOf("attempt")).FullName;
+        var earlierCertificate = list.Files.ReadCertificate();
+        using var left = await StartMemberAsync(list);
+
+        var cluster = await new NewEtcd(_layout, TimeProvider.System).FillAsync(list.Cluster, FillAsync, Cancel);
+
+        await left.WaitForExitAsync(Cancel).WaitAsync(Waiting.Limit, Cancel);
+        var member = cluster.Member!;
+        Assert.NotEqual("own", member.Store);
+        Assert.Equal(new ManagedMember("a", address, member.Store) { Peers = $"a=https://{address}:2380" }, member);
+        Assert.NotEqual(earlierCertificate, list.Files.ReadCertificate());
+        Assert.True(Directory.Exists(list.Files.DataOf("own")));
+        Assert.False(Directory.Exists(attempt));
+        Assert.False(File.Exists(learned));
+        var settings = await File.ReadAllTextAsync(_layout.HsmSettings(hsm.Id), Cancel);
+        Assert.Contains(list.LocationWith([]), settings, StringComparison.Ordinal);
+
+        Task FillAsync(string location)
+        {
+            Assert.Equal(list.LocationWith([]), location);
+            Assert.Equal(list.Member, MachineList.Find(_layout)?.Member);
+            return Task.CompletedTask;
+        }
+    }
+
+    [Fact]
+    public async Task Pause_notes_the_command_that_continues_and_ends_the_member()
+    {
+        var list = SaveMember(Member);
+        var paused = Member with { Transfer = "machine recover" };
+        using var running = await StartMemberAsync(list);
+
+        await new NewEtcd(_layout, TimeProvider.System).PauseAsync(list.Cluster, paused, Cancel);
+
+        Assert.Equal(paused, MachineList.Find(_layout)?.Member);
+        await running.WaitForExitAsync(Cancel).WaitAsync(Waiting.Limit, Cancel);
+    }
+
+    [Fact]
+    public async Task Restart_ends_the_running_member()
+    {
+        var list = SaveMember(Member with { Address = $"{HsmAddress.Choose(new HashSet<string>())}" });
+        using var running = await StartMemberAsync(list);
+        using var stop = new CancellationTokenSource();
+
+        var restart = new OwnMember(_layout, list, TimeProvider.System).RestartAsync(ProcessSettings.Etcd, stop.Token);
+
+        await running.WaitForExitAsync(Cancel).WaitAsync(Waiting.Limit, Cancel);
+
+        // No supervisor starts the member again.
+        await stop.CancelAsync();
+        await Record.ExceptionAsync(() => restart);
+    }
+
+    private static async Task<Process> StartMemberAsync(MachineList list)
+    {
+        var data = Directory.CreateDirectory(list.Files.DataOf(list.Member.Store)).FullName;
+        var process = Process.Start(new ProcessStartInfo(SystemPrograms.Find("etcd")!, ["--data-dir", data]))!;
+        await Waiting.UntilAsync(() =>
+        {
+            using var found = MemberProgram.Of(list.Files, list.Member, isNew: false).Find();
+            return found is not null;
+        });
+        return process;
+    }
+
+    private MachineList SaveMember(ManagedMember member)
+    {
+        var saved = DeploymentFile.Change(_layout, Cluster, cluster => cluster with { Member = member });
+        var list = new MachineList(_layout, saved);
+        list.Files.CreateIdentity(member.Name, IPAddress.Parse(member.Address));
+        return list;
     }
 }

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net;
-using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Logging;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
@@ -55,7 +55,8 @@ public sealed class ForkSidesTests : IDisposable
         var state = Directory.CreateDirectory(_layout.Hsm(hsm.Id)).FullName;
         DeploymentFile.Change(_layout, deployment => deployment with { Hsms = [hsm] });
         var fork = new ForkFiles(state);
-        using var service = new ForkService(_layout, NullLogger.Instance);
+        var log = new StepLog();
+        using var service = new ForkService(_layout, log);
 
         await WhileOtherRunsAsync(async () =>
         {
@@ -96,6 +97,7 @@ public sealed class ForkSidesTests : IDisposable
             await service.KeepSidesOnceAsync(Cancel);
             Assert.Equal(new ForkReport("2/6") { IsAbandoned = true, OwnBackup = ownBackup }, _list.Notes.ReadFork());
             Assert.False(File.Exists(Sides.Own.Cluster));
+            Assert.EndsWith($"It is in {_backups.PathOf(ownBackup)}", log.Last, StringComparison.Ordinal);
         });
     }
 
@@ -159,6 +161,21 @@ public sealed class ForkSidesTests : IDisposable
         Assert.Equal(new ForkReport("2/7") { IsAbandoned = true }, _list.Notes.ReadFork());
     }
 
+    [Fact]
+    public async Task Lost_side_is_the_copy_from_the_start_when_the_database_is_unreadable()
+    {
+        var damaged = await WriteDatabaseAsync(_list.Data.Database, "");
+        await File.WriteAllTextAsync(damaged.Cluster, new string('x', 8192), Cancel);
+        var copy = await WriteDatabaseAsync(_list.Data.DatabaseAtStart, "head=5a k=5a");
+        var backup = await PretendBackupAsync(copy, "of-a");
+        await PretendBackupAsync(await WriteStoreAsync(), "store");
+        var facts = new ForkFacts([new(WitnessedHead.Own, (await copy.ReadHeadsAsync(Cancel)).Cluster)], []);
+
+        await WhileOtherRunsAsync(() => Sides.KeepBothAsync(facts, Cancel));
+
+        Assert.Equal(backup, _list.Notes.ReadFork()?.OwnBackup);
+    }
+
     // A word such as head=5a has a path, the sequence of its commit, and a letter as its content. The CBOR has the form of an encrypted record of epoch 2.
     private static StoredRecord Parse(string word)
     {
@@ -209,5 +226,23 @@ public sealed class ForkSidesTests : IDisposable
         _backups.CreateFolder();
         await File.WriteAllTextAsync(_backups.PathOf(name), "", Cancel);
         return name;
+    }
+
+    private sealed class StepLog : ILogger
+    {
+        public string Last { get; private set; } = "";
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter
+        ) => Last = formatter(state, exception);
     }
 }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Manage.Tests.Deployment.Processes;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines.Etcd;
 
@@ -57,6 +58,7 @@ public sealed class EtcdMemberKeeperRoundTests(TestHsm hsm)
         cluster.Members.Alarms.Add((2, true));
 
         Assert.Equal("", await RunRoundAsync(cluster));
+        await AssertLogsEachFailureOnceAsync(cluster);
     }
 
     [Theory]
@@ -80,11 +82,45 @@ public sealed class EtcdMemberKeeperRoundTests(TestHsm hsm)
     {
         cluster.Folder.ChangeMember(member => member with { IsRecovering = true });
         using var keeper = new EtcdMemberKeeper(cluster.Layout, NullLogger.Instance);
+        await RunOnceAsync(keeper);
+
+        // The second round must not undo a join that has only just begun.
+        await RunOnceAsync(keeper);
+        return string.Join(", ", cluster.Members.Changes.Distinct());
+    }
+
+    private static async Task RunOnceAsync(EtcdMemberKeeper keeper)
+    {
         using var stop = new CancellationTokenSource();
         var running = keeper.RunAsync(stop.Token);
         await stop.CancelAsync();
         await running;
         Assert.False(keeper.IsBusy);
-        return string.Join(", ", cluster.Members.Changes.Distinct());
+    }
+
+    private static async Task AssertLogsEachFailureOnceAsync(ScriptedCluster cluster)
+    {
+        var log = new LoggedLines();
+        using var keeper = new EtcdMemberKeeper(cluster.Layout, log);
+        cluster.Members.Change(0, status => status with { Leader = 0 });
+        await RunOnceAsync(keeper);
+        await RunOnceAsync(keeper);
+        Assert.EndsWith("most members of etcd don't answer", Assert.Single(log.Lines), StringComparison.Ordinal);
+
+        // A round with a suspended member succeeds, so the same failure is logged again afterwards.
+        cluster.List.Data.Suspend();
+        await RunOnceAsync(keeper);
+        cluster.List.Data.Resume();
+        await RunOnceAsync(keeper);
+        Assert.Equal(2, log.Lines.Count);
+
+        File.Delete(cluster.List.Files.Trusted);
+        Directory.CreateDirectory(cluster.List.Files.Trusted);
+        await RunOnceAsync(keeper);
+        Assert.Equal(3, log.Lines.Count);
+
+        await File.WriteAllTextAsync(cluster.Layout.DeploymentFile, "{", TestContext.Current.CancellationToken);
+        await RunOnceAsync(keeper);
+        Assert.Equal(4, log.Lines.Count);
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd;
@@ -38,6 +39,12 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
         cluster.List.Change(cluster.All[0], machine => machine with { IsSecond = false });
         cluster.Members.Change(0, status => status with { Applied = 1 });
         Assert.Equal("", await KeepAsync(cluster));
+
+        // A keeper that waits for its learner looks again in the next round.
+        using var keeper = new EtcdMemberKeeper(cluster.Layout, NullLogger.Instance);
+        Assert.Equal("", await KeepAsync(cluster, keeper));
+        cluster.Members.Change(0, status => status with { Applied = 5000 });
+        Assert.Equal("b promotes 1", await KeepAsync(cluster, keeper));
     }
 
     [Theory]
@@ -73,6 +80,18 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
 
         cluster.List.Change(all => [all[0], all[1] with { Name = "0" }]);
         Assert.Equal(("", false), (await KeepAsync(cluster), files.IsTrustLoaded));
+
+        // A keeper that has had nothing to do reacts at once to new certificates, and to a join.
+        cluster.Trust(cluster.List.Change(_ => cluster.All));
+        using var keeper = new EtcdMemberKeeper(cluster.Layout, NullLogger.Instance);
+        Assert.Equal("", await KeepAsync(cluster, keeper));
+        files.NoteLoaded("old");
+        Assert.Equal("a hands over to 2", await KeepAsync(cluster, keeper));
+        cluster.Members.Alarms.Add((1, true));
+        Assert.Equal("a ends the alarm of 1", await KeepAsync(cluster, keeper));
+        cluster.List.Change(cluster.All[1], machine => machine with { Stage = MachineStage.Joining });
+        cluster.Members.Alarms.Add((2, true));
+        Assert.Equal("a ends the alarm of 2", await KeepAsync(cluster, keeper));
     }
 
     [Fact]
@@ -91,6 +110,9 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
         Assert.Equal("a defragments", await KeepAsync(cluster));
         cluster.Report("c", ScriptedCluster.Serving with { IsBusy = true });
         Assert.Equal("", await KeepAsync(cluster));
+
+        Assert.False(await RestartsDuringDefragmentationAsync(cluster, leaderOfB: 2));
+        Assert.True(await RestartsDuringDefragmentationAsync(cluster, leaderOfB: 0));
     }
 
     [Fact]
@@ -103,10 +125,12 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
         Assert.Empty(cluster.List.Read());
 
         cluster.Members.Listed.RemoveAt(1);
+        DeploymentFile.Change(cluster.Layout, all => all with { Hsms = [all.Hsms[0] with { Zone = "b" }] });
         await KeepAsync(cluster);
 
         var own = Assert.Single(cluster.List.Read());
-        Assert.Equal(cluster.All[0] with { Certificate = cluster.List.Files.ReadCertificate(), Hsms = own.Hsms }, own);
+        var certificate = cluster.List.Files.ReadCertificate();
+        Assert.Equal(cluster.All[0] with { Zone = "b", Certificate = certificate, Hsms = own.Hsms }, own);
         Assert.Equal(cluster.All[0].Hsms, own.Hsms);
     }
 
@@ -126,6 +150,7 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
 
         cluster.Members.Change(1, status => status with { Bytes = 0 });
         Assert.Equal($"b removes 1, b adds {cluster.All[0].PeerUrl}", await KeepAsync(cluster));
+        Assert.Empty(Directory.GetDirectories(cluster.List.Files.Folder, "old-data-*"));
     }
 
     [Fact]
@@ -133,6 +158,16 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
     {
         await using var cluster = new ScriptedCluster(hsm, "leader");
         cluster.Folder.AddHsm();
+        var foreign = cluster.Folder.AddHsm() with { Cluster = "cluster-zzzzzzzzzzz" };
+        var seal = Path.Combine(cluster.Layout.Hsm(foreign.Id), "cluster.sealed");
+        await File.WriteAllTextAsync(seal, "", TestContext.Current.CancellationToken);
+        DeploymentFile.Change(cluster.Layout, all =>
+            all with
+            {
+                Clusters = [.. all.Clusters, new(foreign.Cluster, "FIPS", default)],
+                Hsms = [.. all.Hsms.SkipLast(1), foreign],
+            }
+        );
 
         ReportingKms.WriteRecord(cluster.Layout, "cluster-zzzzzzzzzzz");
         await KeepAsync(cluster);
@@ -156,6 +191,7 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
         cluster.Report("c", ScriptedCluster.Serving with { IsBusy = true });
 
         Assert.Equal(changes, await KeepAsync(cluster));
+        Assert.True(cluster.List.Read()[0].IsSecond);
     }
 
     [Fact]
@@ -173,11 +209,16 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
         Assert.Equal($"b removes 1, b adds {cluster.All[0].PeerUrl}", string.Join(", ", cluster.Members.Changes));
         Assert.Single(Directory.GetDirectories(cluster.List.Files.Folder, "old-data-*"));
         Assert.True(keeper.IsBusy);
+
+        // The same keeper notices that a join was interrupted after it had cleared the peers.
+        cluster.Folder.ChangeMember(member => member with { Peers = null });
+        Assert.Equal($"b removes 99, b adds {cluster.All[0].PeerUrl}", await KeepAsync(cluster, keeper));
     }
 
     [Theory]
     [InlineData("leader voter", "a ends the alarm of 2, a hands over to 2, a defragments")]
     [InlineData("voter leader", "a defragments")]
+    [InlineData("leader voter voter", "a ends the alarm of 2, a hands over to 2")] // The scripted member still leads.
     public async Task Only_the_leader_ends_alarms_and_it_hands_over_before_it_defragments(string states, string changes)
     {
         await using var cluster = new ScriptedCluster(hsm, states);
@@ -188,8 +229,41 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
         Assert.Equal(changes, await KeepAsync(cluster));
     }
 
-    // Returns the changes of one round. During a recovery the keeper notes no contact.
+    // A restart loads the certificates. The round is cancelled, so the keeper looks for the leader only once.
+    private static async Task<bool> RestartsDuringDefragmentationAsync(ScriptedCluster cluster, ulong leaderOfB)
+    {
+        var files = cluster.List.Files;
+        var ended = new TaskCompletionSource();
+        using var stop = new CancellationTokenSource();
+        using var keeper = new EtcdMemberKeeper(cluster.Layout, NullLogger.Instance);
+        cluster.Trust(cluster.All);
+        cluster.Members.Defragment = async () =>
+        {
+            files.NoteLoaded("old");
+            cluster.Members.Change(1, status => status with { Leader = leaderOfB });
+            await stop.CancelAsync();
+            await ended.Task;
+        };
+
+        var keeping = keeper.KeepAsync(stop.Token);
+        await Waiting.UntilAsync(() => keeping.IsCompleted || (stop.IsCancellationRequested && files.IsTrustLoaded));
+        ended.SetResult();
+        await keeping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        Assert.True(stop.IsCancellationRequested);
+        return files.IsTrustLoaded;
+    }
+
     private static async Task<string> KeepAsync(ScriptedCluster cluster)
+    {
+        using var keeper = new EtcdMemberKeeper(cluster.Layout, NullLogger.Instance);
+        var changes = await KeepAsync(cluster, keeper);
+        Assert.True(changes is "" || keeper.IsBusy, "Other machines must wait while this member changes.");
+        return changes;
+    }
+
+    // Returns the changes of one round. During a recovery the keeper notes no contact.
+    private static async Task<string> KeepAsync(ScriptedCluster cluster, EtcdMemberKeeper keeper)
     {
         if (!cluster.List.Member.IsRecovering)
         {
@@ -197,7 +271,6 @@ public sealed class EtcdMemberKeeperStepsTests(TestHsm hsm)
         }
 
         cluster.Members.Changes.Clear();
-        using var keeper = new EtcdMemberKeeper(cluster.Layout, NullLogger.Instance);
         await keeper.KeepAsync(TestContext.Current.CancellationToken);
         return string.Join(", ", cluster.Members.Changes);
     }

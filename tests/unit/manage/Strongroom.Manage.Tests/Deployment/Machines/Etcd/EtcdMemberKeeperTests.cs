@@ -53,5 +53,28 @@ public sealed class EtcdMemberKeeperTests : IDisposable
         await keeper.KeepAsync(TestContext.Current.CancellationToken);
 
         Assert.Null(new LastContact(_machine.Layout, _machine.List).Time);
+
+        // A member notes nothing during a recovery, during a join, or without a leader.
+        etcd.CutOff.Clear();
+        etcd.Change(0, status => status with { Version = new(3, 5, 26) });
+        var usual = _machine.List.Member;
+        foreach (var busy in new[] { usual with { IsRecovering = true }, usual with { Peers = null } })
+        {
+            _machine.ChangeMember(_ => busy);
+            await AssertNotesNothingAsync();
+        }
+
+        _machine.ChangeMember(_ => usual);
+        etcd.Change(0, status => status with { Leader = 0 });
+        await AssertNotesNothingAsync();
+
+        async Task AssertNotesNothingAsync()
+        {
+            File.Delete(Path.Combine(_machine.List.Files.Folder, "last-contact"));
+            using var next = new EtcdMemberKeeper(_machine.Layout, NullLogger.Instance);
+            await next.KeepAsync(TestContext.Current.CancellationToken);
+            Assert.Null(_machine.List.Notes.ReadContact());
+            Assert.Null(_machine.List.Files.ReadVersion());
+        }
     }
 }

@@ -22,6 +22,10 @@ public sealed class LastContactTests
         Assert.Equal(isNewer, LastContact.IsNewer(new(epoch, sequence, ofKms), new(3, 340, 20)));
 
     [Fact]
+    public void Backup_with_a_KMS_is_newer_when_this_machine_has_seen_no_commit_of_the_KMS() =>
+        Assert.True(LastContact.IsNewer(new(3, 340, 1), new(3, 340)));
+
+    [Fact]
     public async Task Earlier_position_stays_while_the_HSM_or_the_KMS_does_not_serve()
     {
         await using var machine = new ScriptedMachine();
@@ -42,6 +46,10 @@ public sealed class LastContactTests
         await ExpectAsync(new(4, 1, 20), answered: new(4, 1), time: reached);
         await ExpectAsync(new(4, 1, 21), answered: new(0, 0, 21), time: null);
         Assert.Equal<DateTimeOffset?>(reached, contact.Time);
+
+        hsm.Stop();
+        await ExpectAsync(new(4, 1, 22), answered: new(5, 5, 22), time: reached.AddDays(1));
+        Assert.Equal<DateTimeOffset?>(reached.AddDays(1), contact.Time);
 
         // A contact gives up on a late answer, so it is repeated.
         async Task ExpectAsync(BackupPosition expected, BackupPosition answered, DateTimeOffset? time)

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Processes;
@@ -39,6 +40,27 @@ public sealed class OwnMemberTests : IDisposable
         Assert.True(list.Files.CanStart("store"));
         Assert.True(list.Files.IsTrustLoaded);
         Assert.Contains(SupervisorVerb.Reload, supervisor.Verbs);
+    }
+
+    [Fact]
+    public async Task Join_makes_the_supervisor_stop_the_member_before_its_data_is_deleted()
+    {
+        using var etcd = new ScriptedMembers("voter leader voter");
+        using var pidFile = PidFile.TryTake(_machine.Layout, TimeProvider.System);
+        await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
+        List<(bool HasPeers, bool HasData)> reloads = [];
+        supervisor.Children = () =>
+        {
+            var list = MachineList.Require(_machine.Layout);
+            reloads.Add((list.Member.Peers is not null, list.Data.HasDatabase));
+            return [];
+        };
+        var member = new OwnMember(_machine.Layout, _machine.List, TimeProvider.System);
+
+        await member.JoinAsync(etcd, etcd.All[0], etcd.All, Cancel);
+
+        Assert.Equal((false, true), reloads[0]);
+        Assert.Equal((true, false), reloads[^1]);
     }
 
     [Fact]

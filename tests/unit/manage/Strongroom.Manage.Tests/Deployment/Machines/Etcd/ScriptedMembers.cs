@@ -47,6 +47,9 @@ internal sealed class ScriptedMembers : IEtcdAdministrator
 
     public List<string> Changes { get; } = [];
 
+    /// <summary>Runs during each defragmentation.</summary>
+    public Func<Task> Defragment { get; set; } = () => Task.CompletedTask;
+
     public void Change(int at, Func<MemberStatus, MemberStatus> change) => Answers[All[at].EtcdAddress] = change(Answers[All[at].EtcdAddress]);
 
     public Task<MemberStatus?> FindStatusAsync(string member, CancellationToken cancel) => Task.FromResult(Answers.GetValueOrDefault(member));
@@ -72,7 +75,8 @@ internal sealed class ScriptedMembers : IEtcdAdministrator
 
     public Task MoveLeaderAsync(string leader, ulong successor, CancellationToken cancel) => NoteAsync(leader, $"hands over to {successor}");
 
-    public Task DefragmentAsync(string voter, CancellationToken cancel) => NoteAsync(voter, "defragments");
+    public Task DefragmentAsync(string voter, CancellationToken cancel) =>
+        Task.WhenAll(NoteAsync(voter, "defragments"), Defragment());
 
     public Task<(ulong Member, bool IsOfQuota)[]> ListAlarmsAsync(string voter, CancellationToken cancel) => Task.FromResult(Alarms.ToArray());
 

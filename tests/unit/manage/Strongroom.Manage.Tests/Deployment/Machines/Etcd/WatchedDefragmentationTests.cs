@@ -42,4 +42,44 @@ public sealed class WatchedDefragmentationTests
 
         Assert.Equal(expected, string.Join(' ', steps));
     }
+
+    [Theory]
+    [InlineData(false, 1, null)]
+    [InlineData(true, 0, "The disk is full.")]
+    public async Task Later_loss_of_the_leader_restarts_only_a_busy_member(bool hasEnded, int restarts, string? cause)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        using var etcd = new ScriptedMembers("voter leader voter");
+        var view = await MemberView.ReadAsync(etcd, etcd.All, cancel);
+        var clock = new TestClock();
+        var ended = new TaskCompletionSource();
+        var questions = 0;
+        var restarted = 0;
+
+        var running = new WatchedDefragmentation(etcd.All[0], clock)
+        {
+            ReadView = _ => Task.FromResult(view),
+            ReachesLeader = _ =>
+            {
+                questions++;
+                if (hasEnded)
+                {
+                    ended.SetException(new IOException("The disk is full."));
+                }
+
+                return Task.FromResult(!hasEnded && questions == 1);
+            },
+            Defragment = _ => ended.Task,
+            Restart = _ =>
+            {
+                restarted++;
+                return Task.FromResult(ended.TrySetResult());
+            },
+        }.RunAsync(cancel);
+        clock.Advance(TimeSpan.FromSeconds(1));
+        var failure = await Record.ExceptionAsync(() => running.WaitAsync(Waiting.Limit, cancel));
+
+        Assert.Equal(restarts, restarted);
+        Assert.Equal(cause, failure?.Message);
+    }
 }

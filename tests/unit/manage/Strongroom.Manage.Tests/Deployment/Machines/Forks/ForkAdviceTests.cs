@@ -146,6 +146,47 @@ public sealed class ForkAdviceTests
         Assert.Contains("Start and unseal a and c, and", fork.Steps[0], StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void No_fork_is_named_when_nothing_is_missing_or_the_state_of_the_only_hsm_says_it()
+    {
+        var own = new ForkFacts([new(WitnessedHead.Own, new(new(1, 9), new(1, 1)))], []);
+        var seenByTwo = own with { OfHsms = [.. own.OfHsms, new("hsm-b", new(new(1, 9), new(1, 1)))] };
+        MachineStatus[] off = [new("a", "", "", "voter", MachineStatus.Silent, "ok", null, null)];
+
+        Assert.Null(new ForkAdvice("/d", "cluster-x", new([], []), off, null).Find());
+        Assert.Null(new ForkAdvice("/d", "cluster-x", own, [], null).Find());
+        var fork = new ForkAdvice("/d", "cluster-x", seenByTwo, [], null).Find()!;
+        Assert.EndsWith("that hsm-b knows", fork.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Recovery_is_advised_when_another_machine_is_sealed_and_only_the_own_side_is_saved()
+    {
+        var report = Saved with { StoreBackup = null, HasFailed = true };
+        var holder = new MachineStatus("a", "", "", "voter", "unaccepted", "ok", null, null) { Fork = report };
+        MachineStatus[] machines = [holder, holder with { Name = "b", Hsm = "sealed", Fork = null }];
+
+        var fork = new ForkAdvice("/d", "cluster-x", new([], []), machines, null).Find()!;
+
+        Assert.StartsWith("Only a has: 2 HSM keys.", fork.Steps[0], StringComparison.Ordinal);
+        Assert.StartsWith("a has not saved both sides yet.", fork.Steps[1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Fork_names_the_newer_backup_and_the_machine_with_an_unfinished_acceptance()
+    {
+        var report = Saved with { NewerBackup = "backup-x" };
+        var holder = new MachineStatus("a", "", "", "voter", "unaccepted", "ok", null, null) { Fork = report };
+        var deciding = holder with { Name = "b", Fork = null, IsAccepting = true };
+
+        var outdated = new ForkAdvice("/d", "cluster-x", new([], []), [holder], null).Find()!;
+        var accepted = new ForkAdvice("/d", "cluster-x", new([], []), [holder, deciding], null).Find()!;
+
+        Assert.EndsWith("store lacks, and backup-x is even newer", outdated.Text, StringComparison.Ordinal);
+        Assert.Contains("accepted the store of cluster-x on b,", accepted.Text, StringComparison.Ordinal);
+        Assert.StartsWith("Unseal b if it is sealed", accepted.Steps[0], StringComparison.Ordinal);
+    }
+
     private static string Advise(string state, string witness)
     {
         var stopped = new MachineStatus("b", "", "", "voter", "unaccepted", "ok", null, null);

@@ -65,6 +65,7 @@ public sealed class ForkFactsTests
     {
         using var machine = new MachineFolder();
         var fork = new ForkFiles(machine.Layout.Hsm(machine.AddHsm().Id));
+        new ForkFiles(machine.Layout.Hsm(machine.AddHsm().Id)).NoteMissing([new("hsm-c", new(new(1, 9), new(1, 1)))]);
         var older = new OlderRecords(Directory.CreateDirectory(new KmsFiles(machine.Layout).Folder).FullName);
         if (isUndecided)
         {

@@ -125,6 +125,36 @@ public sealed class ForkServiceLoopTests : IAsyncDisposable
         Assert.StartsWith($"{Comparing} has failed, and is tried again: ", Assert.Single(_log.Lines), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Store_is_saved_later_when_the_disk_or_the_hsm_has_refused(bool isDiskAtFault)
+    {
+        var hsm = _hsms.Add();
+        hsm.Refuse(Function.BackupCopy, 0x30, "no room");
+        new ForkFiles(_hsms.Layout.Hsm(hsm.Deployed.Id)).NoteMissing([new("hsm-b", Lost)]);
+        if (isDiskAtFault)
+        {
+            await File.WriteAllTextAsync(_hsms.Layout.Backups, "", Cancel);
+        }
+
+        await RunUntilAsync(_service, "keeping the sides of a fork", () => !_log.Lines.IsEmpty);
+
+        if (isDiskAtFault)
+        {
+            File.Delete(_hsms.Layout.Backups);
+        }
+
+        List<string> paths = [];
+        hsm.On<BackupCopyRequest, BackupCopyReply>(request =>
+        {
+            paths.Add(request.Path);
+            return new();
+        });
+        await _service.KeepSidesOnceAsync(Cancel);
+        Assert.Single(paths);
+    }
+
     [Fact]
     public async Task Saved_store_has_the_records_of_the_kms()
     {
@@ -161,6 +191,12 @@ public sealed class ForkServiceLoopTests : IAsyncDisposable
 
         HsmPlace.Keep(site.Layout.Hsm(hsm.Deployed.Id), [new(BackupSite.OtherMaker, "127.0.0.9", 2223, "b")]);
         Assert.Empty(await service.ListKmsHeadsAsync(Cancel));
+
+        // The backups of a shared KMS count, whichever machine has made them.
+        hsm.On<ReadSharedRecordsRequest, ReadSharedRecordsReply>(_ => new("", 1, 0, [], false));
+        var kms = new KmsFiles(site.Layout);
+        kms.Write(kms.Require() with { IsShared = true });
+        Assert.Equal("head", Assert.Single(await service.ListKmsHeadsAsync(Cancel)));
     }
 
     internal static async Task RunUntilAsync(ForkService service, string loop, Func<bool> isDone)

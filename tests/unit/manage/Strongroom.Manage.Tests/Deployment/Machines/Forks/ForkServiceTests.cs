@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Servers.Kms;
@@ -79,6 +80,13 @@ public sealed class ForkServiceTests(TestHsm hsm)
             await service.RepairMemberAsync(TestContext.Current.CancellationToken);
             Assert.False(cluster.List.Data.IsSuspended);
         }
+
+        cluster.Folder.ChangeMember(_ => usual);
+        var next = new NextIdentity(cluster.List.Files);
+        next.BeginUse();
+        await service.RepairMemberAsync(TestContext.Current.CancellationToken);
+        Assert.False(cluster.List.Data.IsSuspended);
+        next.Delete();
 
         // A repair for an earlier etcd must not be reused.
         cluster.Folder.ChangeMember(_ => usual with { Store = "earlier" });

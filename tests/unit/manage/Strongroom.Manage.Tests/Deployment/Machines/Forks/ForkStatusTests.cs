@@ -2,6 +2,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Machines.Forks;
+using Strongroom.Manage.Tests.Deployment.Backups;
 using Strongroom.Store.Anchors;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines.Forks;
@@ -58,6 +59,29 @@ public sealed class ForkStatusTests : IDisposable
 
         Assert.Single(await ReadAsync(new([], 0, null, null)));
         Assert.Empty(await ReadAsync(MachinesStatus.OfRemoved(MachineFolder.Named('a'))));
+    }
+
+    [Fact]
+    public async Task Status_names_the_fork_when_the_settings_of_the_repository_are_damaged()
+    {
+        var file = _machine.Site.Regions.RecordFile(BackupSite.Region);
+        await File.WriteAllTextAsync(file, "damaged", TestContext.Current.CancellationToken);
+        _machine.Miss("backup-x");
+
+        var status = Assert.Single(await ReadAsync());
+
+        Assert.Equal(_machine.Hsm.Cluster, status.Cluster);
+        var options = $"--dir {_machine.Layout.Root}-restored --repository REPOSITORY --backup backup-x";
+        Assert.Contains(options, string.Join('\n', status.Steps), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Fork_of_a_machine_is_not_reported_for_a_cluster_with_another_store()
+    {
+        DeploymentFile.Change(_machine.Layout, _machine.List.Cluster, cluster => cluster with { Member = null });
+        var row = new MachineStatus("b", "a", "127.0.0.2", "leader", "active", "ok", null, null);
+
+        Assert.Empty(await ReadAsync(new([row with { Fork = new("head") }], 0, null, null)));
     }
 
     private static DeployedCluster Recover(DeployedCluster cluster) => cluster with { Member = cluster.Member! with { IsRecovering = true } };

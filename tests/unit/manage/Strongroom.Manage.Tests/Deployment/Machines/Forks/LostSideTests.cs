@@ -12,6 +12,7 @@ public sealed class LostSideTests
         ["silent"] = null,
         ["serving"] = Serving,
         ["overwritten"] = Serving with { Fork = Saving with { HasHistory = false } },
+        ["unsure"] = Serving with { Fork = new("1/9") },
         ["saving"] = Serving with { Fork = Saving },
         ["saved"] = Serving with { Fork = Saving with { OwnBackup = "own.backup" } },
         ["failed"] = Serving with { Fork = Saving with { HasFailed = true } },
@@ -23,6 +24,7 @@ public sealed class LostSideTests
     [InlineData("overwritten", null)]
     [InlineData("saving serving", null)]
     [InlineData("saving saved", "saved")]
+    [InlineData("unsure saved", "saved")]
     [InlineData("saving failed", "failed")]
     [InlineData("saving silent silent saved", "saved")]
     public async Task Wait_ends_with_the_first_final_answer(string answers, string? expected)

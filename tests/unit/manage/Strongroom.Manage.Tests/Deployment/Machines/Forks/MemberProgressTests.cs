@@ -1,3 +1,4 @@
+using System.Globalization;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Store.Etcd.Administration;
@@ -95,15 +96,62 @@ public sealed class MemberProgressTests
         Assert.Equal(stopping, string.Concat(stopped));
     }
 
+    // Each phase has its seconds and the states of a, b, c and d. In an unread phase, no voter reaches a majority.
+    // The result is the second in which the member stops. Three of the members vote.
+    [Theory]
+    [InlineData("20 sound sound sound, 60 sound sound crashing", "c", 28)]
+    [InlineData("20 sound sound sound, 60 crashing sound sound unread", "a", 50)]
+    [InlineData("20 sound sound silent, 1 sound silent silent, 60 sound sound silent", "c", 51)]
+    [InlineData("50 idle idle idle unread, 1 idle idle idle, 50 idle idle idle unread", "a", null)]
+    [InlineData("60 sound learner silent", "c", null)]
+    [InlineData("60 sound alone silent", "c", null)]
+    [InlineData("60 sound sound alone", "c", null)]
+    [InlineData("60 sound sound silent sound", "c", null)]
+    [InlineData("60 large behind behind", "a", 18)]
+    public void Member_stops_only_after_a_lasting_fault_that_working_voters_show(string phases, string own, int? stop)
+    {
+        var clock = new TestClock();
+        var progress = new MemberProgress(clock);
+        var seconds = phases
+            .Split(", ")
+            .Select(phase => phase.Split(' '))
+            .SelectMany(words => Enumerable.Repeat(words[1..], int.Parse(words[0], CultureInfo.InvariantCulture)));
+        int? stopped = null;
+        foreach (var (second, states) in seconds.Index())
+        {
+            var answers = states
+                .Index()
+                .Where(one => one.Item is not ("silent" or "crashing" or "unread"))
+                .ToDictionary(
+                    one => "abcd".Substring(one.Index, 1),
+                    one => StatusOf((ulong)one.Index + 1, one.Item, (uint)second)
+                );
+            var view = new MemberView(states[^1] == "unread" ? null : "voter:2379", [], answers);
+            if (progress.IsUnfit(view, own, 3, states[own[0] - 'a'] == "crashing"))
+            {
+                stopped = second;
+                break;
+            }
+
+            clock.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Equal(stop, stopped);
+    }
+
     private static MemberStatus StatusOf(ulong id, string state, uint second)
     {
         var applied = state switch
         {
             "slow" => 50 + second,
-            "behind" => 50u,
+            "behind" or "idle" or "alone" => 50u,
             "ahead" => 500u,
             _ => 100 + second,
         };
-        return new(id, Leader: 1, IsLearner: false, applied, 0, 0) { Revision = state == "different" ? 7 : applied };
+        return new(id, Leader: state == "alone" ? 0UL : 1UL, IsLearner: state == "learner", applied, 0, 0)
+        {
+            Revision = state == "different" ? 7 : applied,
+            Bytes = state == "large" ? 20L << 20 : 0,
+        };
     }
 }

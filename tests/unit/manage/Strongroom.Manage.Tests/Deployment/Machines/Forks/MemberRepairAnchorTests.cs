@@ -12,15 +12,35 @@ public sealed class MemberRepairAnchorTests(TestHsm hsm)
     [InlineData(false, 20)]
     public async Task Old_data_goes_only_after_a_calm_time_in_which_the_hsm_has_found_no_fork(bool isSuspended, int seconds)
     {
-        await using var cluster = new ScriptedCluster(hsm, isSuspended ? "silent leader voter" : "voter leader voter");
+        await using var cluster = new ScriptedCluster(hsm, isSuspended ? "behind leader voter" : "voter leader voter");
         var (list, clock) = (cluster.List, new TestClock());
         File.Copy(list.Data.Database, list.Data.DatabaseAtStart);
+        var (etcd, own) = (cluster.Members, cluster.All[0].EtcdAddress);
+        using var repair = new MemberRepair(cluster.Layout, list, clock, NullLogger.Instance);
+        Assert.True(await HasCopyAfterAsync(0));
+
+        // The calm time begins again after a suspension, an alarm, a silent member and a lost majority.
         if (isSuspended)
         {
-            list.Data.Suspend();
+            Assert.True(await HasCopyAfterAsync(8));
+            Assert.True(list.Data.IsSuspended);
+            etcd.Answers.Remove(own);
+            Assert.True(await HasCopyAfterAsync(seconds - 1));
+            etcd.Change(1, status => status with { KnowsDamage = true });
+            etcd.Alarms.Add((1, false));
+            Assert.True(await HasCopyAfterAsync(seconds));
+        }
+        else
+        {
+            var answer = etcd.Answers[own];
+            etcd.Answers.Remove(own);
+            Assert.True(await HasCopyAfterAsync(seconds));
+            etcd.Answers[own] = answer;
         }
 
-        using var repair = new MemberRepair(cluster.Layout, list, clock, NullLogger.Instance);
+        etcd.CutOff.UnionWith(etcd.Answers.Keys);
+        Assert.True(await HasCopyAfterAsync(seconds));
+        etcd.CutOff.Clear();
         Assert.True(await HasCopyAfterAsync(seconds - 1));
         new ForkReport("1/9").Write(list);
         Assert.True(await HasCopyAfterAsync(1));

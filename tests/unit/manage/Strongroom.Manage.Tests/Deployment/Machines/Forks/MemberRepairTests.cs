@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Forks;
@@ -34,11 +35,14 @@ public sealed class MemberRepairTests : IDisposable
     {
         using var etcd = new ScriptedMembers(states);
         using var repair = Prepare(etcd);
+        await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
+        using var pidFile = PidFile.TryTake(_machine.Layout, TimeProvider.System);
         etcd.Alarms.AddRange(alarms.Select(digit => ((ulong)(digit - '0'), areOfQuota)));
 
         await repair.StepAsync(Cancel);
 
         Assert.Equal(expected, _machine.List.Data.IsSuspended);
+        Assert.Equal(expected, supervisor.Verbs.Contains(SupervisorVerb.Reload));
         Assert.Empty(etcd.Changes);
     }
 
@@ -64,12 +68,15 @@ public sealed class MemberRepairTests : IDisposable
     {
         using var etcd = new ScriptedMembers("silent leader voter");
         using var repair = Prepare(etcd);
+        await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
+        using var pidFile = PidFile.TryTake(_machine.Layout, TimeProvider.System);
         etcd.Alarms.Add((1, false));
         _machine.List.Data.Suspend();
 
         await repair.StepAsync(Cancel);
 
         Assert.Equal("b ends the alarm of 1", Assert.Single(etcd.Changes));
+        Assert.Contains(SupervisorVerb.Reload, supervisor.Verbs);
         Assert.Empty(etcd.Alarms);
         Assert.True(_machine.List.Data.IsSuspended);
     }
@@ -88,6 +95,7 @@ public sealed class MemberRepairTests : IDisposable
         await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
         _machine.List.Data.Suspend();
         new ForkReport("1/2") { IsAbandoned = !isForked }.Write(_machine.List);
+        await repair.StepAsync(Cancel);
 
         _clock.Advance(TimeSpan.FromSeconds(seconds));
         await repair.StepAsync(Cancel);
@@ -95,6 +103,10 @@ public sealed class MemberRepairTests : IDisposable
         Assert.Equal(!resumes, _machine.List.Data.IsSuspended);
         Assert.Equal(resumes, supervisor.Verbs.Contains(SupervisorVerb.Reload));
         Assert.True(_machine.List.Data.HasDatabase);
+
+        // A resumed member gets the whole time for its start again.
+        await repair.StepAsync(Cancel);
+        Assert.Equal(!resumes, _machine.List.Data.IsSuspended);
     }
 
     [Fact]
@@ -114,12 +126,18 @@ public sealed class MemberRepairTests : IDisposable
     [InlineData("etcd", ChildState.Waiting, true)]
     [InlineData("etcd", ChildState.Running, false)]
     [InlineData("servers", ChildState.Waiting, false)]
-    public async Task Member_is_suspended_sooner_when_it_keeps_crashing(string child, ChildState state, bool expected)
+    [InlineData("etcd", ChildState.Waiting, false, 0)]
+    public async Task Member_is_suspended_sooner_when_it_keeps_crashing(
+        string child,
+        ChildState state,
+        bool expected,
+        int starts = 1
+    )
     {
         using var etcd = new ScriptedMembers("silent leader voter");
         using var repair = Prepare(etcd);
         await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
-        supervisor.Children = () => [new(child, state, 0, 1, "")];
+        supervisor.Children = () => [new(child, state, 0, starts, "")];
 
         await repair.StepAsync(Cancel);
         _clock.Advance(TimeSpan.FromSeconds(8));

@@ -151,6 +151,62 @@ public sealed class RepositoryCheckTests(TestHsm hsm) : IDisposable
         Assert.Empty(RestoredElsewhere.Find(layout));
     }
 
+    [Fact]
+    public async Task Hsm_gets_at_most_32_proofs_and_none_of_a_backup_without_its_file()
+    {
+        await using var control = StartHsm();
+        List<string> sent = [];
+        control.On<CompareBackupsRequest, CompareBackupsReply>(request =>
+        {
+            sent.AddRange(request.Backups.Select(proof => proof.Backup));
+            return new(1, 99, "");
+        });
+        foreach (var number in Enumerable.Range(0, 33))
+        {
+            var id = $"backup-aaaaaaaaa{"ab"[number / 26]}{(char)('a' + (number % 26))}";
+            var entry = BackupSite.Entry('a', daysOld: 1);
+            _machine.Site.Put(entry with { Backup = id, Position = new(1, (ulong)number) { Proof = "AAAA" } });
+        }
+
+        _machine.Site.Put(BackupSite.Entry('z') with { Position = new(2, 1) { Proof = "AAAA" } });
+        File.Delete(_machine.Site.PathOf('z', ".backup"));
+
+        await StepAsync();
+
+        Assert.Equal(32, sent.Count);
+        Assert.DoesNotContain(BackupSite.IdOf('z'), sent);
+        Assert.Equal("", Warnings);
+    }
+
+    [Fact]
+    public async Task Warning_is_shown_once_and_ends_with_the_repository()
+    {
+        var (layout, id) = (_machine.Layout, _machine.Hsm.Id);
+        new HsmClusterFiles(layout, id).WriteBackupWarning("not compared");
+        Assert.Single(RepositoryCheck.FindWarnings(layout, [id, id]));
+
+        // Unsealing gets no warning for an HSM without a cluster, or without a repository.
+        await RestoredElsewhere.AwaitAsync(layout, [id], _machine.Site, Cancel);
+        await File.WriteAllTextAsync(Path.Combine(layout.Hsm(id), "cluster.sealed"), "", Cancel);
+        File.Delete(_machine.Site.Regions.RecordFile(BackupSite.Region));
+        await RestoredElsewhere.AwaitAsync(layout, [id], _machine.Site, Cancel);
+        Assert.Empty(_machine.Site.Reports);
+
+        await StepAsync();
+        Assert.Equal("", Warnings);
+    }
+
+    [Fact]
+    public async Task Restore_elsewhere_is_suspected_when_the_backups_of_this_machine_are_gone()
+    {
+        new HsmClusterFiles(_machine.Layout, _machine.Hsm.Id).WriteReachedEpoch(1);
+        _machine.Site.Put(BackupSite.Entry('b') with { Position = new(2, 1), Hsm = BackupSite.OtherMaker });
+
+        await StepAsync();
+
+        Assert.Equal(BackupSite.Cluster, Assert.Single(RestoredElsewhere.Find(_machine.Layout)).Subject);
+    }
+
     private ScriptedHsmSocket StartHsm()
     {
         var socket = Path.Combine(_machine.Site.NewFolder("s"), "s");

@@ -67,6 +67,8 @@ public sealed class SideComparisonTests : IDisposable
 
         Assert.Equal(name, await new SideBackup(_machine.Layout, _machine.Cluster).WriteAsync(idle, "store", Cancel));
         Assert.NotEqual(first, await SideComparison.FingerprintAsync(changed, Cancel));
+        var withKms = await WriteAsync("kms", "head=3a objects/01=1a users/eve=2a", "keys/k=1c");
+        Assert.NotEqual(first, await SideComparison.FingerprintAsync(withKms, Cancel));
 
         files.WriteDifferences(name, "list");
         Assert.Equal("saved", await File.ReadAllTextAsync(files.PathOf(name), Cancel));

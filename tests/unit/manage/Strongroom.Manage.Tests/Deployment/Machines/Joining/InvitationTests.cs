@@ -24,15 +24,21 @@ public sealed class InvitationTests : IDisposable
     public void Dispose() => _machine.Dispose();
 
     [Theory]
-    [InlineData("FIPS", "passphrase", true)]
-    [InlineData("NON_FIPS", "shares", false)]
-    public async Task Offer_describes_the_cluster_and_has_the_endpoint_only_with_its_kms(string mode, string root, bool hasKms)
+    [InlineData("FIPS", "passphrase", true, true)]
+    [InlineData("FIPS", "passphrase", false, false)]
+    [InlineData("NON_FIPS", "shares", false, false)]
+    public async Task Offer_describes_the_cluster_and_has_the_endpoint_only_with_its_kms(
+        string mode,
+        string root,
+        bool hasKms,
+        bool requiresProvider
+    )
     {
         await using var hsms = new ScriptedHsms();
         hsms.Folder.Save(hsms.Cluster with { Mode = mode });
         hsms.Folder.AddMember();
         var hsm = hsms.Add(root);
-        hsm.Report = hsm.Report with { Module = new() { Fips = new(true, true, mode == "FIPS") } };
+        hsm.Report = hsm.Report with { Module = new() { Fips = new(true, true, requiresProvider) } };
         var state = hsms.Layout.Hsm(hsm.Deployed.Id);
         await File.WriteAllTextAsync(Path.Combine(state, "root.json"), """{"shares":{"set":{"id":"set"}}}""", Cancel);
         var list = hsms.Folder.List;
@@ -49,12 +55,22 @@ public sealed class InvitationTests : IDisposable
         var offer = await invitation.OfferAsync(question, IPAddress.Loopback, Cancel);
 
         Assert.Equal((root, mode == "FIPS"), (offer.RootOfTrust, offer.IsFipsMode));
-        Assert.Equal(mode == "FIPS", offer.RequiresFipsProvider);
+        Assert.Equal(requiresProvider, offer.RequiresFipsProvider);
         Assert.Equal("""{"id":"set"}""", offer.ShareSet);
         Assert.Equal("a", Assert.Single(offer.Machines).Name);
         Assert.Equal(hasKms ? "xx-west-1" : null, offer.Endpoint?.Region);
         var taken = await Assert.ThrowsAsync<RefusalException>(() => invitation.OfferAsync(question with { Name = "a" }, IPAddress.Loopback, Cancel));
         Assert.StartsWith("The cluster already has the machine a", taken.Message);
+
+        // These questions name no ports, so nothing connects to the address.
+        var remote = question with { Address = "192.0.2.9" };
+        await invitation.OfferAsync(remote, IPAddress.Parse(remote.Address), Cancel);
+        await Assert.ThrowsAsync<RefusalException>(() => invitation.OfferAsync(remote, IPAddress.Loopback, Cancel));
+        var atTaken = question with { Address = "127.0.0.1" };
+        taken = await Assert.ThrowsAsync<RefusalException>(() =>
+            invitation.OfferAsync(atTaken, IPAddress.Loopback, Cancel)
+        );
+        Assert.EndsWith("strongroom machine delete a", taken.Remedy);
     }
 
     [Theory]

@@ -25,7 +25,7 @@ public sealed class JoinDialogueMemberTests : IDisposable
     }
 
     [Fact]
-    public async Task Member_is_added_once_and_gets_time_for_its_copy_before_the_join_gives_up()
+    public async Task Member_is_added_again_only_when_needed_and_gets_time_for_its_copy_before_the_join_gives_up()
     {
         var (address, clock) = (TestHsm.RandomLoopback(), new TestClock());
         var (key, certificate) = MemberFiles.Generate("a", address);
@@ -40,7 +40,20 @@ public sealed class JoinDialogueMemberTests : IDisposable
         var dialogue = new JoinDialogue(_machine.Layout, new MachinePort(address, MachinePort.PinOf(certificate)), _machine, clock);
 
         var joining = dialogue.RunAsync(request, waits: false, TestContext.Current.CancellationToken);
-        foreach (var seconds in new[] { 180, 1 })
+        Action[] setbacks =
+        [
+            () => _etcd.Listed.RemoveAll(member => member.IsLearner),
+            () => _machine.ChangeMember(member => member with { Peers = null }),
+            () => _machine.List.Files.NoteLoaded("other certificates"),
+        ];
+        foreach (var setback in setbacks)
+        {
+            Assert.NotSame(joining, await Task.WhenAny(joining, clock.NextWaitAsync()));
+            setback();
+            clock.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        foreach (var seconds in new[] { 177, 1 })
         {
             Assert.NotSame(joining, await Task.WhenAny(joining, clock.NextWaitAsync()));
             clock.Advance(TimeSpan.FromSeconds(seconds));
@@ -50,7 +63,8 @@ public sealed class JoinDialogueMemberTests : IDisposable
 
         Assert.StartsWith("new has not joined: its member of etcd has no disk space.", refusal.Message);
         Assert.StartsWith("Make room on this machine's disk. Then repeat", refusal.Remedy);
-        Assert.Equal($"a adds {request.Machine.PeerUrl}", Assert.Single(_etcd.Changes));
+        var adds = $"a adds {request.Machine.PeerUrl}";
+        Assert.Equal($"{adds}, {adds}, a removes 99, {adds}, a removes 99, {adds}", string.Join(", ", _etcd.Changes));
         Assert.Equal("a new", string.Join(' ', _machine.List.Known.Select(machine => machine.Name)));
     }
 }

@@ -84,6 +84,22 @@ public sealed class JoinDialogueTests : IAsyncDisposable
         Assert.Equal("/join /undo", string.Join(' ', _inviter.Requests.Select(request => request.Path).Distinct()));
     }
 
+    [Fact]
+    public async Task Another_obstacle_in_the_cluster_does_not_extend_the_wait()
+    {
+        Answer(new("b does not work"));
+        var joining = RunAsync(waits: true);
+        await _clock.NextWaitAsync();
+        Answer(new("c does not work"));
+        await PassAsync(100);
+        _clock.Advance(TimeSpan.FromSeconds(21));
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => joining);
+
+        Assert.Equal("new has not joined: c does not work.", refusal.Message);
+        Assert.StartsWith("Run `strongroom status` on the inviting machine", refusal.Remedy);
+    }
+
     private Task<JoinAnswer> RunAsync(bool waits) =>
         _dialogue.RunAsync(Applicant.RequestTo(MachineFolder.ClusterName, ""), waits, Cancel).WaitAsync(Waiting.Limit, Cancel);
 

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Joining;
 
@@ -20,6 +21,20 @@ public sealed class JoinRequestTests
         Assert.Equal("enrol the KMS server kms-new with the identity 0102", lines[2]);
         Assert.Equal($"{Applicant.Address} shares", $"{request.Application.Address} {request.Application.RootOfTrust}");
         Assert.Equal(Applicant.Address, $"{JoinRequest.FindAddress(request.Acts)}");
+    }
+
+    [Fact]
+    public void Offer_of_an_earlier_release_is_read_and_an_incomplete_one_is_refused()
+    {
+        const string Saved = """{"root_of_trust":"file","share_set":null,"machines":[],"endpoint":null,"etcd":""}""";
+
+        var offer = JsonSerializer.Deserialize(Saved, JoinJson.Default.JoinOffer)!;
+
+        Assert.Equal(("file", false, false), (offer.RootOfTrust, offer.IsFipsMode, offer.RequiresFipsProvider));
+        foreach (var text in new[] { "{}", Saved.Replace("[]", "null", StringComparison.Ordinal) })
+        {
+            Assert.Throws<JsonException>(() => JsonSerializer.Deserialize(text, JoinJson.Default.JoinOffer));
+        }
     }
 
     [Theory]

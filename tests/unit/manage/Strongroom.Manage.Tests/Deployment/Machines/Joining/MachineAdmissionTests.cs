@@ -27,6 +27,7 @@ public sealed class MachineAdmissionTests(TestHsm hsm)
         own.Request = own.Request with { Missing = 2 };
         Assert.True((await ContinueAsync()).NeedsAdmins);
         Assert.StartsWith($"add the machine new at {Applicant.Address} in zone z, with the root of trust file ", Assert.Single(own.Opened));
+        Assert.Equal(QuorumService.Cluster, Assert.Single(own.Services));
 
         // An open request outlasts the token.
         _clock.Advance(TimeSpan.FromHours(2));
@@ -72,6 +73,11 @@ public sealed class MachineAdmissionTests(TestHsm hsm)
         Assert.Equal(Applicant.Hsm, (await ContinueAsync()).Admission?.Hsm);
         await admission.UndoAsync(request, Cancel);
         Assert.Equal("a Member, b Member, new Member", ListStages());
+
+        // A machine that has lost the answer gets it again, whatever the others do.
+        cluster.Report("b", trusting with { IsBusy = true });
+        own.Request = own.Request with { Used = true };
+        Assert.Equal(Applicant.Hsm, (await ContinueAsync()).Admission?.Hsm);
 
         Task<JoinAnswer> ContinueAsync() => admission.ContinueAsync(request, Cancel);
 
@@ -129,6 +135,11 @@ public sealed class MachineAdmissionTests(TestHsm hsm)
             },
         ];
         Assert.All(wrong, machine => Assert.Throws<RefusalException>(() => admission.Check(request with { Machine = machine })));
+
+        using var authority = new TestAuthority("new");
+        var asAuthority = request with { Machine = given with { Certificate = authority.Pem.TrimEnd() + "\n" } };
+        Assert.Throws<RefusalException>(() => admission.Check(asAuthority with { KmsKey = [1] }));
+        Assert.Throws<RefusalException>(() => admission.Check(Applicant.RequestTo("cluster-zzzzzzzzzzz", "")));
     }
 
     [Fact]
@@ -166,12 +177,27 @@ public sealed class MachineAdmissionTests(TestHsm hsm)
         var admission = new MachineAdmission(own.Layout, own.List, _clock);
         var request = Applicant.RequestTo(TestHsm.Cluster, JoinToken.Create(own.Folder.Cluster.Id, own.List.Files, _clock.Now.AddHours(1)).Text);
 
+        // The certificates are read after the list, so this machine enters the list in between.
+        var rival = MachineFolder.Named('x') with { Stage = MachineStage.Joining };
+        own.Control.On<GetCertificatesRequest, GetCertificatesReply>(_ =>
+        {
+            own.Store(rival);
+            return new("", "", root.Pem, root.Pem, "", "");
+        });
+        Assert.Equal("another machine came first", (await admission.ContinueAsync(request, Cancel)).WaitsFor);
+        own.Control.On<GetCertificatesRequest, GetCertificatesReply>(_ => new("", "", root.Pem, root.Pem, "", ""));
+        own.List.Delete(rival);
+
         await admission.ContinueAsync(request, Cancel);
         Assert.True(own.List.Read()[1].IsSecond);
 
         own.List.Change(request.Machine, _ => MachineFolder.Named('x') with { Stage = MachineStage.Joining });
         await admission.UndoAsync(request, Cancel);
         Assert.Equal("x is joining, and machines change one at a time", (await admission.ContinueAsync(request, Cancel)).WaitsFor);
+
+        // A machine of an earlier etcd of this cluster can't return.
+        own.Store(request.Machine with { Store = "earlier" });
+        await AssertRefusedAsync("new was removed from the cluster", () => admission.ContinueAsync(request, Cancel));
     }
 
     private static async Task AssertRefusedAsync(string cause, Func<Task> action) =>

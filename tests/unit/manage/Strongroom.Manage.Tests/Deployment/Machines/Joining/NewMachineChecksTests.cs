@@ -45,6 +45,8 @@ public sealed class NewMachineChecksTests : IDisposable
     [InlineData("c", null, "127.0.0.2", "a", "has begun to join as a at 127.0.0.1")]
     [InlineData("a", "127.0.0.5", "127.0.0.2", "a", "has begun to join as a at 127.0.0.1")]
     [InlineData("a", null, "127.0.0.3", "a", "not from the machine at 127.0.0.3, but from b")]
+    [InlineData("a", null, "127.0.0.3", "a", "Repeat the command with the address 127.0.0.2.")]
+    [InlineData("a", null, "127.0.0.2", "c", "first run `strongroom machine delete a` on another machine")]
     [InlineData("a", null, "127.0.0.2", "c", "--zone c (earlier: a)")]
     public async Task Repeated_join_must_agree_with_the_first_run(string name, string? address, string inviter, string zone, string? cause)
     {
@@ -113,6 +115,6 @@ public sealed class NewMachineChecksTests : IDisposable
         var token = JoinToken.Create(_inviter.Cluster.Id, _inviter.List.Files, clock.Now);
         var checks = new NewMachineChecks(_machine.Layout, IPAddress.Parse(inviter), token, name, wanted, clock);
         var failure = await Record.ExceptionAsync(() => checks.RequireOwnFolderAsync(TestContext.Current.CancellationToken));
-        return failure is null ? null : Assert.IsType<RefusalException>(failure).Message;
+        return failure is null ? null : $"{failure.Message} {Assert.IsType<RefusalException>(failure).Remedy}";
     }
 }

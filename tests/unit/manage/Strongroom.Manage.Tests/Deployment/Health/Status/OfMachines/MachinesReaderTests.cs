@@ -1,8 +1,10 @@
+using System.Net;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Manage.Tests.Deployment.Machines;
 
 namespace Strongroom.Manage.Tests.Deployment.Health.Status.OfMachines;
@@ -57,6 +59,15 @@ public sealed class MachinesReaderTests(TestHsm hsm)
         cluster.Report("a", trusting);
         cluster.Report("b", ScriptedCluster.Serving with { Trusts = ["other"] });
         Assert.True((await ReadAsync(cluster)).IsRemoved);
+
+        // A removed machine also can't repeat its join.
+        var (id, cancel) = (cluster.Folder.Cluster.Id, TestContext.Current.CancellationToken);
+        new JoinFiles(cluster.Layout, id).Write(new JoinOffer("file", null, [], null, ""));
+        var token = new JoinToken(id, default, [], "secret");
+        var inviter = IPAddress.Parse(cluster.All[1].Address);
+        var checks = new NewMachineChecks(cluster.Layout, inviter, token, "a", new(null, "a", ""), new TestClock());
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => checks.RequireOwnFolderAsync(cancel));
+        Assert.Equal("a was removed from the cluster.", refusal.Message);
 
         cluster.Report("c", trusting);
         Assert.False((await ReadAsync(cluster)).IsRemoved);

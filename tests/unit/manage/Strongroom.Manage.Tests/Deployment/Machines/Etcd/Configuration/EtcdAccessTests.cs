@@ -23,7 +23,7 @@ public sealed class EtcdAccessTests
     [Fact]
     public void Location_keeps_special_characters_of_paths()
     {
-        var access = new EtcdAccess(["a:1", "b:2"], "/r&key=d/ca", "/100%26/crt", "/a?b/key");
+        var access = new EtcdAccess(["a:1", "b:2"], "/r&key=d/ca", "/100%26/crt", "/a?b&c%26/key");
 
         var parsed = EtcdAccess.Parse(access.StoreOf(ClusterId.New()))!;
 

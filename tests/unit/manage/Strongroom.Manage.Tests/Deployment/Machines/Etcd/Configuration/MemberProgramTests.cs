@@ -26,6 +26,9 @@ public sealed class MemberProgramTests : IDisposable
             "--advertise-client-urls=https://127.0.0.1:2379",
             "--initial-advertise-peer-urls=https://127.0.0.1:2380",
             "--pre-vote",
+            "--logger=zap",
+            "--log-outputs=stderr",
+            "--log-level=warn",
             "--quota-backend-bytes=8589934592",
             $"--cert-file={files.Certificate}",
             $"--key-file={files.Key}",
@@ -107,6 +110,8 @@ public sealed class MemberProgramTests : IDisposable
         Assert.Contains($"--trusted-ca-file={files.Certificate}", reader.Arguments);
         Assert.Contains("--listen-client-urls=https://127.0.0.1:1", reader.Arguments);
         Assert.Contains("--listen-peer-urls=https://127.0.0.1:2", reader.Arguments);
+        Assert.Contains("--advertise-client-urls=https://127.0.0.1:1", reader.Arguments);
+        Assert.Equal("--data-dir /data", string.Join(' ', reader.Arguments.Take(2)));
         Assert.NotEqual(files.Log, reader.LogFile);
     }
 }

@@ -82,9 +82,19 @@ public sealed class OwnEtcdTests : IDisposable
 
         await Waiting.UntilAsync(() => Own.IsHealthyAsync(_members[1], Cancel));
         await Own.WaitAsync(Cancel).WaitAsync(Waiting.Limit, Cancel);
+        await Own.WaitForMemberAsync(_members[1], Cancel).WaitAsync(Waiting.Limit, Cancel);
+        using var stop = new CancellationTokenSource();
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Own.IsHealthyAsync(_members[1], stop.Token));
 
         Assert.False(await Own.IsHealthyAsync(_members[0], Cancel));
         member.Answer = (200, """{"health":"false"}""");
+        Assert.False(await Own.IsHealthyAsync(_members[1], Cancel));
+
+        // A damaged or missing key must not end the caller.
+        await File.WriteAllTextAsync(Own.Access.Key, "", Cancel);
+        Assert.False(await Own.IsHealthyAsync(_members[1], Cancel));
+        File.Delete(Own.Access.Key);
         Assert.False(await Own.IsHealthyAsync(_members[1], Cancel));
     }
 
