@@ -107,8 +107,7 @@ internal static partial class AppCommand
         {
             await approvals.RunWithRequestsAsync(async () => overlapNote = await IssueAsync(credentials, name, file, overlap, cancel), cancel);
         }
-        catch (Exception failed)
-            when (failed.InnerException is not IdentityException && credentials.IsHalfDone(name, file))
+        catch (Exception failed) when (failed.InnerException is not IdentityException && credentials.IsHalfDone(name, file))
         {
             Screen.Warning($"{name} may already have its new password, which only {file}.new contains. Repeat this command soon.");
             throw;

@@ -89,8 +89,7 @@ public sealed class EndpointFiles(Layout layout)
         }
         catch (RefusalException damaged) when (damaged.Problem != Problem.NewerFormat)
         {
-            const string Remedy = "Put back a copy. Or delete the file, and run `strongroom endpoint enable` "
-                + "with the endpoint's earlier options.";
+            const string Remedy = "Put back a copy. Or delete the file, and run `strongroom endpoint enable` " + "with the endpoint's earlier options.";
             throw new RefusalException(damaged.Message, Remedy, damaged.InnerException);
         }
     }

@@ -85,9 +85,7 @@ internal sealed class ServersReader(Layout layout)
         }
         catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
         {
-            var cause = broken is RefusalException { Remedy: { } remedy }
-                ? $"{broken.Message.TrimEnd('.')}. {remedy.TrimEnd('.')}"
-                : broken.Message;
+            var cause = broken is RefusalException { Remedy: { } remedy } ? $"{broken.Message.TrimEnd('.')}. {remedy.TrimEnd('.')}" : broken.Message;
             var code = CodeIfRunning(reports.GetValueOrDefault(ChildReport.EndpointName));
             return new EndpointStatus("", "", false, cause) { Code = code };
         }

@@ -85,19 +85,16 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         earlierHsm ??= await _provisioner.FindUnjoinedAsync(cluster, cancel);
         var hsm = earlierHsm ?? await _provisioner.CreateAsync(cluster, wanted(), cancel);
         var deleteCluster = OwnCommand.In(layout, "cluster delete", id.Value);
-        FipsFiles.Require(layout, hsm, options ?? [], deleteCluster);
+        var undo = isNewHere ? deleteCluster : OwnCommand.In(layout, "hsm delete", "--cluster", id.Value, hsm.Hsm);
+        FipsFiles.Require(layout, hsm, options ?? [], undo);
         if (root is not null && root != hsm.RootOfTrust)
         {
-            throw new RefusalException(
-                $"{hsm.Hsm} already exists, and its root of trust is {hsm.RootOfTrust}. To create another one, first delete it:",
-                deleteCluster
-            );
+            throw new RefusalException($"{hsm.Hsm} already exists, and its root of trust is {hsm.RootOfTrust}. To create another one, first delete it:", undo);
         }
 
         if (earlierHsm is not null)
         {
             // A cluster with a known mode has other HSMs here, which must stay.
-            var undo = isNewHere ? deleteCluster : OwnCommand.In(layout, "hsm delete", "--cluster", id.Value, hsm.Hsm);
             new EarlierChoices(layout, cluster, earlierHsm).Require(given ?? [], $"To begin again, first run: {undo}");
         }
 

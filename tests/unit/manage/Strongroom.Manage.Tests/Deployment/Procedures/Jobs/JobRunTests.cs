@@ -137,7 +137,7 @@ public sealed class JobRunTests : IAsyncDisposable
     [Fact]
     public async Task New_job_follows_the_finished_one_and_waits_for_a_person_on_the_first_hsm()
     {
-        var first = AddHsm();
+        var first = AddHsm("shares");
         AddHsm();
         Put(Shares.AsDone());
         Put(PartOf(Shares, first) with { State = PartState.Finished });
@@ -504,9 +504,9 @@ public sealed class JobRunTests : IAsyncDisposable
         }
     }
 
-    private ScriptedHsmSocket AddHsm()
+    private ScriptedHsmSocket AddHsm(string root = "file")
     {
-        var hsm = _hsms.Add();
+        var hsm = _hsms.Add(root);
         hsm.On<RunJobRequest, RunJobReply>(request =>
         {
             _calls.Add($"{(request.CheckOnly ? "check" : "run")} {hsm.Name}");
