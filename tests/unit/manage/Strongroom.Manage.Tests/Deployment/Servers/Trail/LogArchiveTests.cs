@@ -274,6 +274,53 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
         Assert.Single(Stored("*~*"));
     }
 
+    [Fact]
+    public async Task Missing_file_fails_one_run_only_when_it_is_missing_in_the_repository()
+    {
+        var (file, archive) = (_folder["segment-00000001.log.gz"], new LogArchive(_repository, "hsm-a", _clock));
+        await archive.SendAsync([(file, null)], new(Age, long.MaxValue), None);
+        Assert.False(archive.IsFailing);
+
+        await File.WriteAllTextAsync(file, "events", None);
+        await archive.SendAsync([(file, null)], new(Age, long.MaxValue), None);
+        File.Delete(Assert.Single(Stored("*~*")));
+        await Assert.ThrowsAsync<FileNotFoundException>(() => archive.SendAsync([(file, null)], new(Age, 0), None));
+        Assert.True(archive.IsFailing);
+
+        await archive.SendAsync([(file, null)], new(Age, 0), None);
+        Assert.False(archive.IsFailing);
+        Assert.Single(archive.Confirmed);
+    }
+
+    [Fact]
+    public async Task Lost_file_is_sent_again_and_is_no_longer_confirmed_when_the_clock_goes_back()
+    {
+        var (file, archive) = (_folder["segment-00000001.log.gz"], new LogArchive(_repository, "hsm-a", _clock));
+        await File.WriteAllTextAsync(file, "events", None);
+        await archive.SendAsync([(file, null)], new(Age, 0), None);
+        Assert.Single(archive.Confirmed);
+        File.Delete(Assert.Single(Stored("*~*")));
+        _clock.Jump(TimeSpan.FromMinutes(-1));
+
+        await archive.SendAsync([(file, null)], new(Age, long.MaxValue), None);
+
+        Assert.Single(Stored("*~*"));
+        Assert.Empty(archive.Confirmed);
+    }
+
+    [Fact]
+    public async Task Deletion_of_a_confirmed_segment_is_not_a_loss()
+    {
+        var archive = new LogArchive(_repository, "hsm-a", _clock);
+        foreach (var file in new[] { _folder["segment-00000001.log.gz"], _folder["segment-00000002.log.gz"] })
+        {
+            await File.WriteAllTextAsync(file, "events", None);
+            await archive.SendAsync([(file, null)], new(Age, 0), None);
+        }
+
+        Assert.Null(archive.Loss);
+    }
+
     private string[] Stored(string pattern) =>
         [.. Directory.GetFiles(Path.Combine(_folder["store"], "logs"), pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
 

@@ -29,6 +29,8 @@ public sealed class LogForecastTests
     [Theory]
     [InlineData(100, 100)]
     [InlineData(400, 0)]
+    [InlineData(428, -400)]
+    [InlineData(429, 100)]
     [InlineData(500, 100)]
     public void Repository_grows_unless_as_much_expires(int days, double expected) =>
         Assert.Equal(expected, LogForecast.GrowthOf(Daily(days), TimeSpan.FromDays(400), Now));
@@ -70,6 +72,10 @@ public sealed class LogForecastTests
         Assert.Equal((FindingKind.RecordsAtRisk.Code, "trail"), (finding.Code, finding.Subject));
         Assert.EndsWith("in about 15 days", finding.Text, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Retention_shorter_than_a_week_frees_its_bytes_within_that_time() =>
+        Assert.Equal(20.0, LogForecast.GrowthOf(Daily(3), TimeSpan.FromDays(3), Now));
 
     private static (DateTimeOffset End, long Bytes)[] Daily(int days) => [.. Enumerable.Range(0, days).Select(day => (Now.AddDays(day - days + 0.5), 100L))];
 }

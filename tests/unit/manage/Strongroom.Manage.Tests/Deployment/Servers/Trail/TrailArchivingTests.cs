@@ -191,6 +191,45 @@ public sealed class TrailArchivingTests : WrittenTrail
 
         Assert.Equal(isRewritten, shipper.Differs(part.File));
         Assert.Equal(isRewritten, Directory.GetFiles(Stored, $"{name}.gz~*") is []);
+
+        Harm(Own, "thin");
+        await shipper.RunAsync(LocalLogs.ListCallFiles(Own), _ => false, CancellationToken.None);
+        Assert.Empty(Directory.GetFiles(Stored, $"{part.Name}.changes.gz~*"));
+    }
+
+    [Fact]
+    public async Task Former_repository_with_a_damaged_key_does_not_hold_up_the_others()
+    {
+        await Repository.AddFolderAsync(["hsm-a"], isListed: false, CancellationToken.None);
+        Change("next", 0);
+        var present = Change("third", 0);
+        var damaged = present().Former[0];
+        await File.WriteAllTextAsync(Path.Combine(damaged.Folder, "region.key"), "damaged", CancellationToken.None);
+        var former = new FormerLogs(new Layout(Folder["a"]), () => [present()]);
+        await former.CopyAsync(CancellationToken.None);
+
+        var failure = await Assert.ThrowsAsync<IOException>(() => former.CopyAsync(CancellationToken.None));
+
+        Assert.EndsWith($"delete {damaged.Folder}", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(damaged, Assert.Single(present().Former));
+    }
+
+    [Fact]
+    public async Task Changed_file_does_not_replace_a_piece_that_has_the_former_key()
+    {
+        var none = CancellationToken.None;
+        var (first, second) = (Folder["segment-00000001.log.gz"], Folder["segment-00000002.log.gz"]);
+        await File.WriteAllBytesAsync(first, new byte[1], none);
+        await File.WriteAllBytesAsync(second, new byte[1], none);
+        await new LogShipper(Repository, "hsm-a").RunAsync([(first, null), (second, null)], _ => false, none);
+        await File.WriteAllTextAsync(first, "x", none);
+        var next = Change("store", 1)();
+        var shipper = new LogShipper(next, "hsm-a");
+        await shipper.RunAsync([(first, null), (second, null)], _ => false, none);
+
+        Assert.False(await shipper.ReadBackAsync(first, none));
+
+        Assert.Equal(new byte[1], await next.GetAsync("hsm-a", new(Path.GetFileName(first), 0, 1, 1), none));
     }
 
     // Gives the machine a another repository or key. The result opens it.

@@ -7,6 +7,7 @@ using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms.Removing;
 using Strongroom.Deployment.Servers.Trail.Archiving;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Manage.Tests.Evidence;
 
@@ -115,6 +116,64 @@ public sealed class EndedAuditLogsTests : IAsyncDisposable
             await membership.ForgetAsync(_machine.Cluster, hsm.Name, Cancel);
         }
 
+        Assert.Equal(1, await CountSourcesAsync());
+    }
+
+    [Fact]
+    public async Task Kept_log_expires_with_its_newest_file()
+    {
+        _machine.Add();
+        AddRepository("store");
+        var folder = KeptAuditLogs.ListFolders(_machine.Layout, MachineFolder.ClusterName)[TestHsm.Hsm];
+        var segment = Path.Combine(folder, LogFiles.NameOf(1, compressed: false));
+        File.SetLastWriteTimeUtc(segment, WrittenLog.Day(9).UtcDateTime);
+
+        await new EndedAuditLogs(_machine.Layout).SendAllAsync(WrittenLog.Day(KeepDays + 1), Cancel);
+
+        Assert.Equal(1, await CountSourcesAsync());
+    }
+
+    [Fact]
+    public async Task Removal_continues_when_the_time_for_sending_is_over()
+    {
+        var hsm = _machine.Add().Deployed;
+        AddRepository("store");
+        Directory.CreateDirectory(LocalLogs.AuditFolder(_machine.Layout, hsm));
+
+        await new EndedAuditLogs(_machine.Layout).TrySendErasedAsync(hsm, new CancellationToken(canceled: true));
+
+        Assert.Equal(0, await CountSourcesAsync());
+    }
+
+    [Fact]
+    public async Task Sent_log_follows_a_change_of_the_repository_of_its_cluster()
+    {
+        _machine.Add();
+        AddRepository("store");
+        await new EndedAuditLogs(_machine.Layout).SendAllAsync(WrittenLog.Day(1), Cancel);
+        var next = new RegionRecord(1, _machine.Folder.PathOf("next")) { IsMarked = true };
+        FolderRepository.Mark(next.Store);
+        var regions = new RegionFiles(_machine.Layout);
+        regions.Replace(regions.HomeRegion, next, new string('0', 64));
+        var former = new FormerLogs(_machine.Layout);
+
+        await former.CopyAsync(Cancel);
+        await former.CopyAsync(Cancel);
+
+        Assert.Equal(1, await CountSourcesAsync());
+    }
+
+    [Fact]
+    public async Task Kept_log_is_listed_for_readers_and_is_sent_with_the_other_audit_logs()
+    {
+        _machine.Add();
+        AddRepository("store");
+
+        var archive = await ArchivedAuditLogs.ListAsync(_machine.Layout, MachineFolder.ClusterName, Cancel);
+        await new LogShipping(_machine.Layout, new TestClock(WrittenLog.Day(1))).SendAuditLogsAsync(Cancel);
+
+        Assert.Equal(TestHsm.Hsm, Assert.Single(archive.Segments).Hsm);
+        Assert.Equal(KeepDays, (DateTimeOffset.UtcNow.AddHours(1) - archive.ExpiredBefore)?.Days);
         Assert.Equal(1, await CountSourcesAsync());
     }
 

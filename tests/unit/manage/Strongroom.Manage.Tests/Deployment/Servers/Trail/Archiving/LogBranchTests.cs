@@ -1,3 +1,5 @@
+using System.IO.Compression;
+using System.Text;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Servers.Trail.Archiving;
 
@@ -66,5 +68,30 @@ public sealed class LogBranchTests
         }
 
         Assert.Equal(2, (await LogBranch.ChooseAsync(repository, "hsm-a", [file], Cancel)).Number);
+    }
+
+    [Theory]
+    [InlineData("abcde", 1)]
+    [InlineData("abcD", 2)]
+    [InlineData("abc", 2)]
+    public async Task Disk_continues_the_branch_only_when_it_has_the_last_stored_piece(string content, int number)
+    {
+        const string Name = "segment-00000002.log";
+        using var folder = new TemporaryDirectory();
+        var repository = new LogRepository(new RegionRecord(1, folder.Path), new byte[32], "cluster");
+        await repository.AddFolderAsync(["hsm-a"], isListed: false, Cancel);
+        await repository.AddFolderAsync(["hsm-a", Name], isListed: false, Cancel);
+        await repository.PutAsync("hsm-a", new("segment-00000001.log.gz", 0, 1, 1), [1], Cancel);
+        await repository.PutAsync("hsm-a", new(Name, 0, 2, 0), "ab"u8.ToArray(), Cancel);
+        await repository.PutAsync("hsm-a", new(Name, 2, 2, 0), "cd"u8.ToArray(), Cancel);
+        await File.WriteAllTextAsync(folder[Name], content, Cancel);
+        await using (var file = File.Create(folder[$"{Name}.gz"]))
+        await using (var gzip = new GZipStream(file, CompressionLevel.Fastest))
+        {
+            await gzip.WriteAsync(Encoding.UTF8.GetBytes(content), Cancel);
+        }
+
+        Assert.Equal(number, (await LogBranch.ChooseAsync(repository, "hsm-a", [folder[Name]], Cancel)).Number);
+        Assert.Equal(number, (await LogBranch.ChooseAsync(repository, "hsm-a", [folder[$"{Name}.gz"]], Cancel)).Number);
     }
 }

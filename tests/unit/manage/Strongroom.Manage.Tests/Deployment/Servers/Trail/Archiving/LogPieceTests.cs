@@ -44,4 +44,12 @@ public sealed class LogPieceTests
         stream.Seek(-8, SeekOrigin.Current);
         Assert.Equal('1', (char)stream.ReadByte());
     }
+
+    [Fact]
+    public void Whole_takes_the_longest_version_that_is_complete()
+    {
+        LogPiece[] pieces = [new("a", 0, 2, 2), new("a", 0, 5, 9), new("a", 0, 4, 4)];
+
+        Assert.Equal(pieces[2], Assert.Single(LogPiece.Whole(pieces)!));
+    }
 }

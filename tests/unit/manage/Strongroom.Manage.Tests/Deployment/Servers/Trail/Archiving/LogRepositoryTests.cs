@@ -60,13 +60,14 @@ public sealed class LogRepositoryTests : IDisposable
     {
         var (former, present) = (Open(), Open("next", key: 1));
         await PutAsync(former, Piece, new("b.gz", 0, 1, 1), new("c.gz", 0, 1, 1), new("c", 0, 1, 0), new("d", 0, 1, 0));
+        await PutAsync(former, new LogPiece("e", 0, 1, 1), new LogPiece("e", 0, 1, 0));
         await PutAsync(Open("next", key: 2), new LogPiece("b.gz", 0, 1, 1));
         await File.WriteAllBytesAsync(_folder[$"store/logs/cluster/hsm-a/{Piece.Name}"], new byte[64], Cancel);
 
         await new LogTransfer(former, present).RunAsync(Cancel);
 
         var (pieces, growing) = await present.ListFilesAsync("hsm-a", Cancel);
-        Assert.Equal(["b.gz", "c.gz"], pieces.Select(piece => piece.File).Order(StringComparer.Ordinal));
+        Assert.Equal(["b.gz", "c.gz", "e"], pieces.Select(piece => piece.File).Order(StringComparer.Ordinal));
         Assert.Equal("d", Assert.Single(growing));
         foreach (var piece in pieces.Append(new("d", 0, 1, 0)))
         {
@@ -131,6 +132,43 @@ public sealed class LogRepositoryTests : IDisposable
         }
 
         Assert.Equal(8.0, await new LogExpiry(repository, (_, _) => false).RunAsync(TimeSpan.FromDays(1), auditAge: null, Cancel));
+
+        // With a retention of one day, the logs lose as much as they gain.
+        var expiry = new LogExpiry(repository, (_, _) => false);
+        Assert.Equal(0.0, await expiry.RunAsync(TimeSpan.FromDays(400), TimeSpan.FromDays(1), Cancel));
+
+        // By the repository's clock, both logs have been idle for a month.
+        await File.WriteAllTextAsync(_folder["store/backup"], "", Cancel);
+        File.SetLastWriteTimeUtc(_folder["store/backup"], DateTime.UtcNow.AddDays(30));
+        Assert.Equal(0.0, await expiry.RunAsync(TimeSpan.FromDays(400), auditAge: null, Cancel));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5000)]
+    public async Task Piece_of_an_impossible_size_is_damaged(int size)
+    {
+        await PutAsync(Open(), Piece);
+        await File.WriteAllBytesAsync(_folder[$"store/logs/cluster/hsm-a/{Piece.Name}"], new byte[size], Cancel);
+
+        Assert.Null(await Open().TryGetAsync("hsm-a", Piece, Cancel));
+    }
+
+    [Fact]
+    public async Task Listings_ignore_foreign_files_and_fail_when_the_repository_is_gone()
+    {
+        var (repository, growing) = (Open(), new LogPiece("a", 0, 1, 0));
+        await PutAsync(repository, growing);
+        foreach (var name in (string[])["...folder", "notes-of-somebody", "hsm-a/a/b~1~1~0", "hsm-a/a/a~1~1~2"])
+        {
+            await File.WriteAllTextAsync(_folder[$"store/logs/cluster/{name}"], "", Cancel);
+        }
+
+        Assert.Equal("hsm-a", Assert.Single(await repository.ListSourcesAsync(Cancel)));
+        Assert.Equal(growing.Name, Assert.Single(await repository.ListPiecesAsync("hsm-a", "a", Cancel)).Name);
+
+        Directory.Delete(_folder["store"], recursive: true);
+        await Assert.ThrowsAnyAsync<IOException>(() => repository.ListSourcesAsync(Cancel));
     }
 
     private static async Task PutAsync(LogRepository repository, params LogPiece[] pieces)

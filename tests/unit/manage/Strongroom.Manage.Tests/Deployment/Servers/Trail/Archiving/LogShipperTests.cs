@@ -95,6 +95,11 @@ public sealed class LogShipperTests : IDisposable
         await NewShipper().RunAsync(files, _ => isExpired, Cancel);
 
         Assert.Equal(sent, string.Join(' ', _missing));
+
+        // The stored certificates do not count as the oldest file.
+        _missing.Clear();
+        await NewShipper().RunAsync(files, _ => isExpired, Cancel);
+        Assert.Empty(_missing);
     }
 
     [Fact]
@@ -110,6 +115,30 @@ public sealed class LogShipperTests : IDisposable
         await shipper.RunAsync([(file, null)], _ => false, Cancel);
 
         Assert.Equal($"{Open}~0~3~3 abc", await ReadAsync());
+    }
+
+    [Fact]
+    public async Task Expired_file_is_finished_when_the_repository_still_has_its_growing_form()
+    {
+        var file = Write(Open, "abc");
+        await NewShipper().RunAsync([(file, 2)], _ => false, Cancel);
+
+        await NewShipper().RunAsync([(file, null)], _ => true, Cancel);
+
+        Assert.Equal($"{Open}~0~3~3 abc", await ReadAsync());
+    }
+
+    [Fact]
+    public async Task Certificates_are_sent_whole_once_for_each_length()
+    {
+        var shipper = NewShipper();
+        foreach (var text in (string[])["a", "abc", "abc"])
+        {
+            await shipper.RunAsync([(Write("hsm.crt", text), null)], _ => true, Cancel);
+        }
+
+        Assert.Equal("hsm.crt~0~1~1 a; hsm.crt~0~3~3 abc", await ReadAsync());
+        Assert.Equal(2, _missing.Count);
     }
 
     private LogShipper NewShipper() => new(_store, Source) { NoteMissing = _missing.Add };

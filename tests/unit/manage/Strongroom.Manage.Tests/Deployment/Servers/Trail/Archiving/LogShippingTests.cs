@@ -103,6 +103,10 @@ public sealed class LogShippingTests : IAsyncDisposable
 
         Assert.True((await ArchivedAuditLogs.ListAsync(_machine.Layout, TestHsm.Cluster, Cancel)).HasFailed);
         Assert.Equal(0u, StoredReceipt.Read(_audit));
+
+        // An empty mount point is not an empty repository.
+        Directory.CreateDirectory(_machine["store"]);
+        Assert.True((await ArchivedAuditLogs.ListAsync(_machine.Layout, TestHsm.Cluster, Cancel)).HasFailed);
     }
 
     [Theory]
@@ -408,6 +412,58 @@ public sealed class LogShippingTests : IAsyncDisposable
         Assert.Equal(2, (await Store.ListSourcesAsync(Cancel)).Length);
     }
 
+    [Fact]
+    public async Task Forecast_warns_only_of_unsent_segments_when_the_repository_fails()
+    {
+        AddRepository("store");
+        WriteYesterday("segment-00000001.log.gz");
+        await _shipping.SendAuditLogsAsync(Cancel);
+        Directory.Delete(_machine["store"], recursive: true);
+        _clock.Advance(TimeSpan.FromMinutes(1));
+        await Assert.ThrowsAnyAsync<IOException>(() => _shipping.SendAuditLogsAsync(Cancel));
+        _shipping.Forecast();
+        Assert.Empty(_shipping.Forecasts);
+
+        File.Delete(Path.Combine(_audit, "segment-00000002.log"));
+        WriteYesterday("segment-00000002.log.gz");
+        _shipping.Forecast();
+
+        Assert.Contains("does not reach a backup", Assert.Single(_shipping.Forecasts).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Delivery_reports_the_forecast_of_a_log_without_a_repository()
+    {
+        WriteYesterday("segment-00000001.log.gz");
+        var delivery = new TrailDelivery(_machine.Layout, NullLogger.Instance, _clock);
+        var send = delivery.Loops.Single(loop => loop.Name == "sending logs to the repository").Run;
+        using var stop = new CancellationTokenSource();
+        delivery.End();
+
+        var sending = send(stop.Token);
+        await Waiting.UntilAsync(() => delivery.Failures.Any(found => found.Code == FindingKind.RecordsAtRisk.Code));
+        await stop.CancelAsync();
+        await sending;
+
+        Assert.Contains(delivery.Failures, found => found.Subject == TestHsm.Hsm);
+    }
+
+    [Fact]
+    public async Task New_trail_is_sent_under_its_own_id()
+    {
+        AddRepository("store");
+        var trail = new TrailFolders(_machine.Layout).Present;
+        for (var round = 0; round < 2; round++)
+        {
+            await LogSignedCallAsync();
+
+            await _shipping.SendCallsAsync(Cancel);
+
+            Assert.Contains(DeploymentLogs.FindSigned(trail)!.Mark.Log, await Store.ListSourcesAsync(Cancel));
+            Directory.Delete(trail, recursive: true);
+        }
+    }
+
     private async Task LogSignedCallAsync()
     {
         using var log = new TrailLog(new TrailFolders(_machine.Layout).Present, long.MaxValue, _clock);
@@ -419,6 +475,12 @@ public sealed class LogShippingTests : IAsyncDisposable
     }
 
     private void Write(string name, string text) => File.WriteAllText(Path.Combine(_audit, name), text);
+
+    private void WriteYesterday(string name)
+    {
+        Write(name, "events");
+        File.SetLastWriteTimeUtc(Path.Combine(_audit, name), _clock.Now.AddDays(-1).UtcDateTime);
+    }
 
     private void SetAudit(string json) => File.WriteAllText(_machine.Layout.HsmSettings(_hsm.Id), $$"""{"audit":{{json}} }""");
 

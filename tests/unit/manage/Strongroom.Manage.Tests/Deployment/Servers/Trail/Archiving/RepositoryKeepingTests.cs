@@ -2,6 +2,7 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Files;
@@ -54,5 +55,35 @@ public sealed class RepositoryKeepingTests
 
             Assert.Equal(left, string.Join(' ', (await repository.ListSourcesAsync(Cancel)).Order(StringComparer.Ordinal)));
         }
+
+        var logs = Path.Combine(folder, "logs", repository.Cluster);
+        Assert.Empty(Directory.GetFileSystemEntries(logs));
+
+        // Nothing expires when the clocks of the machine and of the repository jump together.
+        await repository.AddFolderAsync(["hsm-a"], isListed: false, Cancel);
+        var segment = Path.Combine(logs, "hsm-a", "segment-00000001.log.gz~0~1~1");
+        await File.WriteAllTextAsync(segment, "", Cancel);
+        File.SetLastWriteTimeUtc(segment, clock.Now.UtcDateTime);
+        clock.Jump(TimeSpan.FromDays(500));
+        passed.Look();
+        File.SetLastWriteTimeUtc(backup, clock.Now.UtcDateTime);
+        var keeping = new RepositoryKeeping(machine.Layout, clock);
+        await keeping.RunAsync(Cancel);
+        Assert.True(File.Exists(segment));
+        Assert.Empty(keeping.Forecasts);
+
+        // The names of these empty files claim a growth that fills the whole disk within four weeks.
+        var dailyBytes = new DriveInfo(folder).TotalSize / 28;
+        for (var offset = 0L; offset <= dailyBytes; offset += LogPiece.MaxLength)
+        {
+            var piece = new LogPiece("segment-00000002.log.gz", offset, LogPiece.MaxLength, long.MaxValue);
+            await File.Create(Path.Combine(logs, "hsm-a", piece.Name)).DisposeAsync();
+        }
+
+        File.Delete(segment);
+        await keeping.RunAsync(Cancel);
+        var finding = Assert.Single(keeping.Forecasts);
+        Assert.Equal((FindingKind.RecordsAtRisk.Code, folder), (finding.Code, finding.Subject));
+        Assert.Contains($"the logs fill the backup repository {folder} ", finding.Text, StringComparison.Ordinal);
     }
 }

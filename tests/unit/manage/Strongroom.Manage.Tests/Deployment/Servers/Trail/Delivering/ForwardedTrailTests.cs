@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Text;
 using Strongroom.Audit;
 using Strongroom.AuditReceivers;
@@ -85,11 +86,63 @@ public sealed class ForwardedTrailTests : IDisposable
         Assert.Empty(await trail.ReadAsync(10, Cancel));
     }
 
+    [Theory]
+    [InlineData("jsonl.gz", "D E")]
+    [InlineData("changes.gz", "C D MissingCalls E")]
+    [InlineData("marks", "MissingCalls E")]
+    [InlineData("damaged", "B MissingCalls E")]
+    [InlineData("deleted", "B E")]
+    public async Task Reading_continues_when_the_present_part_gets_another_form(string form, string expected)
+    {
+        await File.WriteAllLinesAsync(_folder["2029-12-31.0001.jsonl"], [Line("A")], Cancel);
+        Write("0001.jsonl", Line("B"));
+        Write("0002.jsonl", Line("C"));
+        using var trail = Open();
+        Assert.Equal("A B C", await ReadAsync(trail, 10));
+
+        File.Delete(_folder["2030-01-01.0002.jsonl"]);
+        Write("0003.jsonl", Line("E"));
+        switch (form)
+        {
+            case "jsonl.gz" or "changes.gz":
+                Compress($"0002.{form}", $"{Line("C")}\n{Line("D")}\n");
+                break;
+            case "marks":
+                Write("0002.marks");
+                break;
+            case "damaged":
+                Write("0002.jsonl.gz", "not gzip");
+                break;
+        }
+
+        Assert.Equal(expected, await ReadAsync(trail, 10));
+    }
+
+    [Fact]
+    public async Task New_receiver_gets_a_notice_for_a_thinned_part_but_not_for_an_expired_one()
+    {
+        Write("0001.marks");
+        Compress("0002.changes.gz", Line("A") + "\n");
+        using var trail = Open();
+
+        var messages = await trail.ReadAsync(10, Cancel);
+
+        Assert.Equal("A MissingCalls", string.Join(' ', messages.Select(message => message.Operation)));
+        Assert.Equal("""{"part":"2030-01-01.0002","cause":"deleted from this machine"}""", messages[1].Json);
+    }
+
     private static string Line(string operation, string error = "") =>
         $$"""{"eventTime":"2029-05-06T07:08:09Z","eventName":"{{operation}}","errorCode":"{{error}}"}""";
 
     private static async Task<string> ReadAsync(ForwardedTrail trail, int most) =>
         string.Join(' ', (await trail.ReadAsync(most, Cancel)).Select(message => message.Operation));
+
+    private void Compress(string part, string text)
+    {
+        using var file = File.Create(_folder[$"2030-01-01.{part}"]);
+        using var gzip = new GZipStream(file, CompressionLevel.Fastest);
+        gzip.Write(Encoding.UTF8.GetBytes(text));
+    }
 
     private ForwardedTrail Open(string receiver = "siem") => new(_folder.Path, "machine", receiver, _clock);
 

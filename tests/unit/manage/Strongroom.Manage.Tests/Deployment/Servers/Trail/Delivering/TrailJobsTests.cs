@@ -47,4 +47,10 @@ public sealed class TrailJobsTests
 
         Assert.Equal(new ReportedFinding(FindingKind.TrailJobFailing.Code, "a", $"a fails: {failure.Message}"), Assert.Single(_jobs.Failures));
     }
+
+    [Fact]
+    public Task Timeout_of_a_step_is_not_taken_for_a_stop() =>
+        Assert.ThrowsAsync<OperationCanceledException>(() =>
+            _jobs.TryAsync("a", _ => throw new OperationCanceledException(), Cancel)
+        );
 }

@@ -42,4 +42,25 @@ public sealed class TrailReceiversTests
             await receivers.StopAsync();
         }
     }
+
+    [Fact]
+    public async Task Delivery_reports_a_failing_receiver_and_stops_it_at_its_end()
+    {
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        using var machine = new MachineFolder();
+        var json = $$"""{"audit":{"forward":[{"name":"siem","to":"{{closed.LocalEndPoint}}","calls":true}] } }""";
+        machine.AddHsm(json: json);
+        using var calls = new CallLog(new TrailFolders(machine.Layout).Prepare, TimeProvider.System);
+        calls.Append(CallLog.EventOf("Strongroom", "AwsServiceEvent", "Call", [], DateTimeOffset.UtcNow));
+        var delivery = new TrailDelivery(machine.Layout, NullLogger.Instance, TimeProvider.System);
+        using var stop = new CancellationTokenSource();
+
+        var forwarding = delivery.Loops.Single(loop => loop.Name == "forwarding calls").Run(stop.Token);
+        await Waiting.UntilAsync(() => delivery.Failures.Any(found => found.Subject == "siem"));
+        await stop.CancelAsync();
+        await forwarding;
+
+        Assert.Empty(delivery.Failures);
+    }
 }

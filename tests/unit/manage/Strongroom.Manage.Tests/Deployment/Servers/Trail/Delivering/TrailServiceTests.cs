@@ -81,6 +81,22 @@ public sealed class TrailServiceTests
         Assert.Equal(("machine", "kms-a", closes, true), (mark.Machine, mark.Server, service.IsClosed, hasEnded));
         Assert.Equal(["Call", closes ? "CloseTrail" : "Typed"], TrailSearch.All.Read(folders.Own).Select(line => LoggedCall.Parse(line).Operation));
         Assert.Empty(service.Findings);
+
+        // A restart reopens the trail. A command can't date its event before the last signature.
+        var backdated = CallLog.EventOf("root", "Command", "Backdated", [], clock.Now.AddDays(-1));
+        await new CommandEvents(machine.Layout).Begin(backdated).DisposeAsync();
+        clock.Advance(TimeSpan.FromHours(1));
+        var control = new ControlPlaneClient(machine.Layout, answers);
+        var restarted = new TrailService(machine.Layout, calls, control, NullLogger.Instance, clock);
+        using var stopAgain = new CancellationTokenSource();
+        signing = restarted.Loops.Single(loop => loop.Name == "signing the trail").Run(stopAgain.Token);
+        await Waiting.UntilAsync(() => !calls.Open().IsClosed);
+        await stopAgain.CancelAsync();
+        await signing;
+
+        var events = TrailSearch.All.Read(folders.Own).Select(line => LoggedCall.Parse(line)).ToArray();
+        Assert.Equal((false, closes), (restarted.IsClosed, events.Any(call => call.Operation == "ReopenTrail")));
+        Assert.Equal(head.Time, Assert.Single(events, call => call.Operation == "Backdated").Time);
     }
 
     [Fact]
@@ -103,5 +119,65 @@ public sealed class TrailServiceTests
 
         // The control plane has refused the end of the trail.
         Assert.Contains(service.Findings, finding => finding.Subject == "ending the trail");
+    }
+
+    [Fact]
+    public async Task Signing_does_not_create_the_trail_of_a_removed_deployment()
+    {
+        await using var machine = new ScriptedMachine();
+        File.Delete(machine.Layout.DeploymentFile);
+        var (clock, folders) = (new TestClock(), new TrailFolders(machine.Layout));
+        using var calls = new CallLog(folders.Prepare, clock);
+        var control = new ControlPlaneClient(machine.Layout, new ControlAnswers());
+        var service = new TrailService(machine.Layout, calls, control, NullLogger.Instance, clock);
+
+        await service.Loops.Single(loop => loop.Name == "signing the trail").Run(new CancellationToken(canceled: true));
+
+        Assert.False(Directory.Exists(folders.Present));
+    }
+
+    [Fact]
+    public async Task Full_trail_frees_a_stored_part_first_and_only_while_the_control_plane_agrees()
+    {
+        await using var machine = new ScriptedMachine();
+        machine.AddKms(trailGigabytes: 1);
+        var (clock, answers, folders) = (new TestClock(), new ControlAnswers(), new TrailFolders(machine.Layout));
+        using var calls = new CallLog(folders.Prepare, clock);
+        var head = new AuditHead("cluster", "trail-a", 0, 1, default, clock.Now, new byte[1]);
+        var signature = Task.FromResult<MarkSignature?>(new(default, "hsm-a", head));
+        var marker = new TrailMarker(calls.Open(), (_, _) => signature, clock) { Writer = () => ("a", "") };
+        for (var day = 0; day < 3; day++)
+        {
+            calls.Append(CallLog.EventOf("Strongroom", "AwsServiceEvent", "Call", [], clock.Now));
+            await marker.RunAsync(isLast: true, TestContext.Current.CancellationToken);
+            clock.Advance(TimeSpan.FromDays(1));
+        }
+
+        // A sparse file fills the trail.
+        var filler = new TrailPart(folders.Own, new DateOnly(2029, 12, 31), 1, PartForm.Compressed);
+        await File.Create(filler.Index).DisposeAsync();
+        await using (var sparse = File.Create(filler.File))
+        {
+            sparse.SetLength(2L << 30);
+        }
+
+        var questions = 0;
+        string[] stored = ["2030-01-02.0001"];
+        answers.Add(ControlRequests.ListStoredParts, _ => stored);
+        answers.Add(ControlRequests.IsTrailTooLarge, bytes => Interlocked.Increment(ref questions) == 1 && bytes > 0);
+        var control = new ControlPlaneClient(machine.Layout, answers);
+        var service = new TrailService(machine.Layout, calls, control, NullLogger.Instance, clock);
+        using var stop = new CancellationTokenSource();
+
+        var keeping = service.Loops.Single(loop => loop.Name == "compressing the trail").Run(stop.Token);
+        await Waiting.UntilAsync(() => Volatile.Read(ref questions) > 1);
+        await stop.CancelAsync();
+        await keeping;
+
+        File.Delete(filler.File);
+        Assert.Equal(stored[0], Assert.Single(TrailPart.In(folders.Own), part => part.Form == PartForm.Changes).Name);
+        var lines = TrailSearch.All.Read(folders.Own);
+        var report = Assert.Single(lines, line => line.Contains("DeleteUsesOfKeys", StringComparison.Ordinal));
+        Assert.Contains(stored[0], report, StringComparison.Ordinal);
     }
 }

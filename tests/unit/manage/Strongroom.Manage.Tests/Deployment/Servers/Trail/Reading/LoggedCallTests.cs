@@ -195,6 +195,7 @@ public sealed class LoggedCallTests
     [InlineData("111", "arn:aws:iam::222:user/bob", false)]
     [InlineData("111", "arn:aws:iam::111:role/bob", false)]
     [InlineData("111", "arn:aws:iam::111:policy/p", true)]
+    [InlineData("111", "arn:aws-cn:iam::111:policy/p", true)]
     [InlineData("222", "", false)]
     public void Call_without_a_recipient_belongs_to_the_first_account(string account, string target, bool isTaken)
     {
@@ -293,4 +294,11 @@ public sealed class LoggedCallTests
 
         Assert.True(search.Takes(line));
     }
+
+    [Theory]
+    [InlineData("{")]
+    [InlineData("""{"eventTime":"soon"}""")]
+    [InlineData("""{"eventTime":"2030-01-01T00:00:00Z","a":1,"a":2}""")]
+    [InlineData("""{"eventTime":"2030-01-01T00:00:00Z","a":"\uD800"}""")]
+    public void Search_skips_a_damaged_line(string line) => Assert.False(new ActivitySearch("111", "111").Takes(line));
 }
