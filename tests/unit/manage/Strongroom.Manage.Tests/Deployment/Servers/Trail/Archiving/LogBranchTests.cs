@@ -91,7 +91,9 @@ public sealed class LogBranchTests
             await gzip.WriteAsync(Encoding.UTF8.GetBytes(content), Cancel);
         }
 
-        Assert.Equal(number, (await LogBranch.ChooseAsync(repository, "hsm-a", [folder[Name]], Cancel)).Number);
-        Assert.Equal(number, (await LogBranch.ChooseAsync(repository, "hsm-a", [folder[$"{Name}.gz"]], Cancel)).Number);
+        foreach (var path in new[] { folder[Name], folder[$"{Name}.gz"] })
+        {
+            Assert.Equal(number, (await LogBranch.ChooseAsync(repository, "hsm-a", [path], Cancel)).Number);
+        }
     }
 }

@@ -49,8 +49,8 @@ public sealed class TrailJobsTests
     }
 
     [Fact]
-    public Task Timeout_of_a_step_is_not_taken_for_a_stop() =>
-        Assert.ThrowsAsync<OperationCanceledException>(() =>
+    public async Task Timeout_of_a_step_is_not_taken_for_a_stop() =>
+        await Assert.ThrowsAsync<OperationCanceledException>(() =>
             _jobs.TryAsync("a", _ => throw new OperationCanceledException(), Cancel)
         );
 }

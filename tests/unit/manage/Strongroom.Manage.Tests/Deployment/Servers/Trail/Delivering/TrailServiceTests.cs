@@ -130,8 +130,9 @@ public sealed class TrailServiceTests
         using var calls = new CallLog(folders.Prepare, clock);
         var control = new ControlPlaneClient(machine.Layout, new ControlAnswers());
         var service = new TrailService(machine.Layout, calls, control, NullLogger.Instance, clock);
+        var stopped = new CancellationToken(canceled: true);
 
-        await service.Loops.Single(loop => loop.Name == "signing the trail").Run(new CancellationToken(canceled: true));
+        await service.Loops.Single(loop => loop.Name == "signing the trail").Run(stopped);
 
         Assert.False(Directory.Exists(folders.Present));
     }
