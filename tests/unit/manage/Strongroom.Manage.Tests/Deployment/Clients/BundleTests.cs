@@ -70,6 +70,7 @@ public sealed class BundleTests : IDisposable
     [InlineData("endpoint_ca", "'junk'")]
     [InlineData("endpoint_ca", null)]
     [InlineData("access_key_id", null)]
+    [InlineData("secret_access_key", null)]
     public void Read_refuses_a_missing_or_invalid_member(string member, string? json)
     {
         Change(member, json);
@@ -159,6 +160,10 @@ public sealed class BundleTests : IDisposable
         Assert.False(own.IsSame(newer));
         Assert.False(own.IsSame(own with { Hsms = ["192.0.2.9:2223"] }));
     }
+
+    [Fact]
+    public void Bundle_needs_no_CA_when_its_endpoint_has_no_TLS() =>
+        Assert.Null((_bundle with { Endpoint = "http://kms.example", EndpointCa = null }).FindInvalidMember());
 
     private void Change(string member, string? json)
     {

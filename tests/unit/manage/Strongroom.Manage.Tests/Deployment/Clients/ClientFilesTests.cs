@@ -1,8 +1,10 @@
+using System.Net;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Manage.Tests.Deployment.Clusters;
 using Strongroom.Wire;
 
@@ -36,5 +38,20 @@ public sealed class ClientFilesTests
         Assert.Equal(ScriptedServingHsm.Authority, File.ReadAllText(new ClusterControl(site.Layout).TrustAnchorFile(site.Cluster)));
         ClientFiles.Remove(site.Layout, site.Cluster);
         Assert.Equal(!isOwn, folder.HasCluster);
+    }
+
+    [Fact]
+    public void Shell_still_finds_the_endpoint_when_the_cluster_is_removed()
+    {
+        using var machine = new MachineFolder();
+        var layout = machine.Layout;
+        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback, 7, "xx-test-1", names: "kms.test");
+        ClientConfiguration.Cluster cluster = new(MachineFolder.ClusterName, "hsm1", "ca", "", []);
+        new ClientConfiguration([cluster], new("log", "info")).Write(layout);
+
+        ClientFiles.Remove(layout, machine.Cluster);
+
+        Assert.False(new ClientFolder(layout).HasCluster);
+        Assert.Contains("/endpoint/env", File.ReadAllText(layout.EnvironmentFile), StringComparison.Ordinal);
     }
 }

@@ -50,6 +50,7 @@ public sealed class RenewalRequestTests : IDisposable
     [Theory]
     [InlineData("another HSM", "has not signed the present certificate of hsm-")]
     [InlineData("another CA", "has not signed the present certificate of hsm-")]
+    [InlineData("damaged", "The CA in --ceremony has not signed the present certificate of hsm-")]
     [InlineData("another server", "another key than the cluster's")]
     [InlineData("too few", "does not have the certificates")]
     public void Cas_sign_nothing_that_the_request_does_not_name(string forgery, string cause)
@@ -60,6 +61,7 @@ public sealed class RenewalRequestTests : IDisposable
             "another HSM" => [IdentityOf("hsm-bbbbbbbbbbb"), _cluster],
             "another CA" => [_customer.SignCluster(RequestOf(Hsm), default, Then), _cluster],
             "another server" => [IdentityOf(Hsm), _customer.SignCluster(RequestOf("cluster"), default, Then)],
+            "damaged" => [PemEncoding.WriteString("CERTIFICATE", [0x30, 0]), _cluster],
             _ => [_cluster],
         };
 
@@ -130,6 +132,36 @@ public sealed class RenewalRequestTests : IDisposable
         Assert.Equal("abcdef g", string.Join(' ', requests.Select(request => string.Concat(request.Hsms))));
         Assert.True(requests[0].WithCluster);
         Assert.Contains("too large", Assert.Throws<RefusalException>(() => RenewalRequest.QuestionOf([large])).Message);
+    }
+
+    [Fact]
+    public void Certificate_of_each_hsm_is_checked()
+    {
+        var request = new RenewalRequest(["hsm-aaaaaaaaaaa", "hsm-bbbbbbbbbbb"], WithCluster: false);
+
+        var refusal = Assert.Throws<RefusalException>(() => Answer(request, [IdentityOf(request.Hsms[0]), _cluster]));
+
+        Assert.Contains("certificate of hsm-bbbbbbbbbbb", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal("Name the right folder with --ceremony.", refusal.Remedy);
+    }
+
+    [Fact]
+    public void Passphrase_opens_all_cas()
+    {
+        var request = new RenewalRequest(["hsm-aaaaaaaaaaa"], WithCluster: true);
+        var question = RenewalRequest.QuestionOf([IdentityOf(request.Hsms[0]), _cluster]);
+        var protection = new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 1);
+        foreach (var file in Enum.GetValues<RootKind>().Select(_roots.KeyFile).Append(_customer.KeyFile))
+        {
+            using var key = ECDsa.Create();
+            key.ImportFromPem(File.ReadAllText(file));
+            File.WriteAllText(file, key.ExportEncryptedPkcs8PrivateKeyPem("phrase"u8, protection));
+        }
+
+        var clusterKey = ClusterTrust.KeySha256(Parse(_cluster));
+        var answer = request.Answer(question, clusterKey, _roots, _customer, "phrase"u8, Now.AddMonths(1));
+
+        Assert.All(PackedCertificates.Unpack(answer, 6), pem => Assert.True(Parse(pem).NotAfter > Now.AddYears(9)));
     }
 
     private static X509Certificate2 Parse(string pem) => X509Certificate2.CreateFromPem(pem);

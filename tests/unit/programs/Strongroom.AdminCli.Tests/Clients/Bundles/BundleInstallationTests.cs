@@ -158,6 +158,16 @@ public sealed class BundleInstallationTests : IDisposable
         Assert.DoesNotContain("localhost", ReadMember("hsms"));
     }
 
+    [Fact]
+    public async Task Record_keeps_the_former_addresses_when_the_named_address_is_not_of_a_drill()
+    {
+        var moved = Shop with { Hsms = ["127.0.0.3:2224"] };
+
+        await InstallAsync(Shop, moved, new(IPAddress.Loopback, null, null));
+
+        Assert.Equal("127.0.0.2:2224", Assert.Single(BundleFiles.ReadInstalled(_layout)!.FormerHsms!));
+    }
+
     private static string CreateCa(string name)
     {
         using var authority = new TestAuthority(name, ECCurve.NamedCurves.nistP256, HashAlgorithmName.SHA256);

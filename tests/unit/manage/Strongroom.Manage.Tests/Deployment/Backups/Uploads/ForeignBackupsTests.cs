@@ -106,4 +106,23 @@ public sealed class ForeignBackupsTests
 
         Assert.Equal(expected, Letters(last.Select(backup => backup.Backup)));
     }
+
+    [Theory]
+    [InlineData(true, true, false)]
+    [InlineData(true, null, true)]
+    [InlineData(true, false, true)]
+    [InlineData(false, true, true)]
+    public void Backup_that_may_have_the_KMS_is_kept_until_a_repository_has_one_with_it(
+        bool hasRepository,
+        bool? ownHasKms,
+        bool isKept
+    )
+    {
+        using var site = new BackupSite(hasRepository);
+        var ofEarlierRelease = Entry('a', 9) with { HasKms = null };
+        var made = new ForeignBackups([ofEarlierRelease, Entry('b', 8)]);
+        var record = ApiRecord.Empty.With(Entry('z') with { HasKms = ownHasKms });
+
+        Assert.Equal(isKept, made.IsLastWayBack(ofEarlierRelease, record, site.Regions));
+    }
 }

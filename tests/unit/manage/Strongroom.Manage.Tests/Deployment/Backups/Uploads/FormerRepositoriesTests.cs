@@ -4,6 +4,7 @@ using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Retention;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Files;
 using static Strongroom.Manage.Tests.Deployment.Backups.BackupSite;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups.Uploads;
@@ -58,6 +59,7 @@ public sealed class FormerRepositoriesTests : IDisposable
 
         Directory.Delete(_present.Store);
         Directory.Move(away, _present.Store);
+        _site.List(_site.Known('a'), _site.Known('b'), Entry('c') with { IsDeleted = true });
         await _former.CopyToAsync(_present, Cancel);
 
         Assert.Empty(_files.Pending);
@@ -163,11 +165,13 @@ public sealed class FormerRepositoriesTests : IDisposable
     {
         var key = Convert.ToHexStringLower(RegionKey);
         FormerLogFiles.Add(_site.Layout, Region, (_site.Settings, key), (_present, key));
+        var logs = Assert.Single(FormerLogFiles.In(_site.Layout, Region)).Folder;
+        var other = _site.Settings with { Store = _site.NewFolder("other") };
+        FormerLogFiles.Add(_site.Layout, Region, (other, key), (_present, key));
         Directory.Delete(_site.Settings.Store, recursive: true);
 
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => _former.CopyToAsync(_present, Cancel));
 
-        var logs = Assert.Single(FormerLogFiles.In(_site.Layout, Region)).Folder;
         Assert.StartsWith(
             $"New backups go to {_present.Store}, but older ones were not copied there from {_site.Settings.Store}:",
             refusal.Message,
@@ -221,5 +225,77 @@ public sealed class FormerRepositoriesTests : IDisposable
 
         Assert.Equal("aa", Originals);
         Assert.Equal(2, UnexpiringBackups.Find(_site.Layout, Now).Length);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Originals_are_noted_but_not_read_when_whole_copies_have_arrived(bool isBucket)
+    {
+        await _former.CopyToAsync(_present, Cancel);
+        File.Delete(Assert.Single(_files.WithOriginals).File);
+        var bucket = new RegionRecord(RegionRecord.CurrentFormat, "s3://bucket/p") { S3Endpoint = "https://old.test" };
+        var present = isBucket ? bucket with { S3Endpoint = "https://new.test" } : _present;
+        _files.Add(isBucket ? bucket : _site.Settings);
+        var former = new FormerRepositories(_site.Layout, Region)
+        {
+            Open = record =>
+                record == present
+                    ? new RefusingRepository(_present.Store)
+                    : new RefusingRepository(_site.Settings.Store) { Unreadable = IdOf('a') + ".backup" },
+        };
+
+        await former.CopyToAsync(present, Cancel);
+
+        Assert.Equal("ab", Originals);
+    }
+
+    [Fact]
+    public async Task Copy_begins_with_the_newest_backup_and_excludes_other_processes()
+    {
+        var isLocked = false;
+        var former = new FormerRepositories(_site.Layout, Region)
+        {
+            Open = record =>
+            {
+                using var second = FileLock.TryTake(Path.Combine(_site.Layout.Regions, Region, "moving.lock"));
+                isLocked = second is null;
+                return new RefusingRepository(record.Store) { Unreadable = IdOf('a') + ".backup" };
+            },
+        };
+
+        await Assert.ThrowsAsync<RefusalException>(() => former.CopyToAsync(_present, Cancel));
+
+        Assert.Equal(IdOf('b'), Assert.Single(await ListedBackup.ListAsync(_present, Cancel)).Id);
+        Assert.True(isLocked);
+    }
+
+    [Fact]
+    public async Task Denied_access_is_a_failure_only_when_the_region_has_backups_to_copy()
+    {
+        var former = new FormerRepositories(_site.Layout, Region)
+        {
+            Open = _ => throw new UnauthorizedAccessException("denied"),
+        };
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => former.CopyToAsync(_present, Cancel));
+        Assert.Contains(": denied\n", refusal.Message, StringComparison.Ordinal);
+
+        var east = _site.Settings with { Store = _site.NewFolder("east") };
+        _site.Regions.Replace("xx-east-2", east, Convert.ToHexStringLower(RegionKey), hasLogs: true);
+        _site.List(_site.Known('a') with { Store = "xx-east-2" });
+        await former.CopyToAsync(_present, Cancel);
+
+        Assert.Empty(_files.Pending);
+    }
+
+    [Fact]
+    public async Task Former_repository_may_be_away_until_an_original_expires()
+    {
+        await _former.CopyToAsync(_present, Cancel);
+        var former = new FormerRepositories(_site.Layout, Region) { Open = _ => throw new IOException("away") };
+
+        await former.ExpireAsync(_ => true, Now, Cancel);
+
+        Assert.Null(Assert.Single(_files.WithOriginals).Left.Failed);
     }
 }

@@ -126,6 +126,49 @@ public sealed class ListedBackupTests : IDisposable
         Assert.Equal(fault, Assert.Single(await ListedBackup.ListAsync(repository, files, Cancel)).Fault);
     }
 
+    [Fact]
+    public async Task Restore_needs_a_choice_when_the_repository_has_several_clusters()
+    {
+        _site.Put(Entry('a'));
+        _site.Put(Entry('b') with { Content = OtherCluster });
+        var listed = await ListedBackup.ListAsync(_site.Settings, Cancel);
+
+        var refusal = Assert.Throws<RefusalException>(() => ListedBackup.InOrderOfRestore(listed, null, "/backups"));
+
+        Assert.Equal($"/backups has backups of several clusters: {Cluster}, {OtherCluster}.", refusal.Message);
+        Assert.Equal("Choose one with --cluster.", refusal.Remedy);
+    }
+
+    [Fact]
+    public async Task Manifest_without_a_size_and_a_key_id_describes_a_whole_backup()
+    {
+        _site.Put(Entry('a'));
+        var manifest = BackupManifest.Of(Entry('a'), MakerKey, RegionKey) with { RegionKeyId = null };
+        _site.Write(IdOf('a') + ".json", manifest.Write(), Now);
+
+        var listed = Assert.Single(await ListedBackup.ListAsync(_site.Settings, Cancel));
+
+        Assert.Null(listed.Fault);
+        Assert.Equal("the region key", listed.OpensWith);
+    }
+
+    [Fact]
+    public async Task Listing_asks_for_earlier_versions_and_is_refused_when_the_repository_fails()
+    {
+        var bucket = new TestBucket { Fault = "refuses" };
+        var asksForVersions = false;
+        await using var server = await BucketServer.StartAsync(context =>
+        {
+            asksForVersions |= context.Request.Query.ContainsKey("versions");
+            return bucket.AnswerAsync(context);
+        });
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => ListedBackup.ListAsync(server.Settings, Cancel));
+
+        Assert.Matches("^The backup repository can't be read: .*ExpiredToken", refusal.Message);
+        Assert.True(asksForVersions);
+    }
+
     /// <summary>Reads an earlier version from the file that has the version's name.</summary>
     private sealed class VersionsAsFiles(string folder) : IBackupRepository
     {

@@ -104,6 +104,9 @@ public sealed class LostBackupsTests : IDisposable
     [InlineData("new backup", true, 7, "", "")]
     [InlineData("last file gone", false, 7, "", "ab")]
     [InlineData("last file gone", true, 7, "ab", "")]
+    [InlineData("older file gone", false, 7, "a", "b")]
+    [InlineData("clock jumped", true, 0, "", "ab")]
+    [InlineData("no repository", true, 7, "", "ab")]
     [InlineData("unlisted", false, 7, "", "ab")]
     [InlineData("interrupted", false, 7, "a", "b")]
     public async Task Round_deletes_only_what_is_due_announced_and_not_needed(string change, bool includesLast, int days, string deleted, string requested)
@@ -120,6 +123,15 @@ public sealed class LostBackupsTests : IDisposable
                 break;
             case "last file gone":
                 File.Delete(_site.PathOf('b', ".backup"));
+                break;
+            case "older file gone":
+                File.Delete(_site.PathOf('a', ".backup"));
+                break;
+            case "clock jumped":
+                _site.Clock.Jump(TimeSpan.FromDays(8));
+                break;
+            case "no repository":
+                File.Delete(_site.Regions.RecordFile(Region));
                 break;
             case "unlisted":
                 _site.List(_site.Known('b'));
@@ -148,6 +160,7 @@ public sealed class LostBackupsTests : IDisposable
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => RequestAsync(0, includesLast: false));
 
         Assert.Equal($"{Region} has no backup repository.", refusal.Message);
+        Assert.EndsWith($"backup repository list --dir {_site.Layout.Root}", refusal.Remedy, StringComparison.Ordinal);
     }
 
     [Fact]

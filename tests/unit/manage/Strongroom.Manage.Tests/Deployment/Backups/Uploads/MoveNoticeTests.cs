@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Procedures.Reporting;
 using static Strongroom.Manage.Tests.Deployment.Backups.BackupSite;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups.Uploads;
@@ -71,5 +72,7 @@ public sealed class MoveNoticeTests : IDisposable
 
         Assert.Equal(@"one\u0009two three", string.Join(' ', _site.Reports.Select(report => report.Text.Split('"')[1])));
         Assert.Empty(Directory.GetFiles(_site.Settings.Store, "*.moved"));
+        Assert.All(_site.Reports, report => Assert.Equal(ProgressKind.Warning, report.Kind));
+        Assert.StartsWith($"Warning: a notice in {_site.Settings.Store} says", _site.Output, StringComparison.Ordinal);
     }
 }

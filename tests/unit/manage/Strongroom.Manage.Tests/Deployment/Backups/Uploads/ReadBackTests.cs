@@ -53,4 +53,30 @@ public sealed class ReadBackTests : IDisposable
 
         Assert.Equal("its card describes other content", await ReadBack.FindDamageAsync(repository, backup, RegionKey, Cancel));
     }
+
+    [Theory]
+    [InlineData("position", "its card describes other content")]
+    [InlineData("region key", "it was made with another region key")]
+    [InlineData("cut", "its card can't be read")]
+    public async Task Manifest_that_a_restore_cannot_use_is_damage(string fault, string damage)
+    {
+        var backup = _site.Put(Entry('a'));
+        var described = fault == "position" ? backup with { Position = new(1, 1) } : backup;
+        var text = BackupManifest.Of(described, MakerKey, fault == "region key" ? OtherKey : RegionKey).Write();
+        _site.Write(IdOf('a') + ".json", fault == "cut" ? text[..10] : text, Now);
+        using var repository = BackupRepositories.Open(_site.Settings);
+
+        var found = await ReadBack.FindDamageAsync(repository, backup, RegionKey, Cancel);
+
+        Assert.StartsWith(damage, found, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Newest_backup_of_each_cluster_is_read()
+    {
+        _site.List(Entry('a'), Entry('b') with { Content = OtherCluster });
+        var record = _site.Api.Current.With(Owner with { Cluster = OtherCluster });
+
+        Assert.Equal("ab", Letters(ReadBack.Newest(record, _site.Regions).Select(backup => backup.Backup)));
+    }
 }

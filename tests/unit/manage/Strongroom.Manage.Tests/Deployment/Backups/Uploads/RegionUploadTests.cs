@@ -92,4 +92,32 @@ public sealed class RegionUploadTests : IDisposable
 
         Assert.Equal(ending, RegionUpload.NoticeOf(Entry('a') with { IsExtra = isExtra, State = state }));
     }
+
+    [Fact]
+    public async Task Locked_manifest_of_an_earlier_attempt_needs_no_root_key_when_a_passphrase_opens_the_backup()
+    {
+        var backup = _site.Keep(Entry('a'), "passphrase");
+        var file = _site.Regions.FileOf(backup);
+        using var repository = new RefusingRepository(_site.Settings.Store) { RefusesOverwrites = true };
+        var earlier = await RegionUpload.PutAsync(_site.Layout, repository, RegionKey, backup, file, Cancel);
+        var marked = backup with { NeverExpires = true };
+
+        var stored = await RegionUpload.PutAsync(_site.Layout, repository, RegionKey, marked, file, Cancel);
+
+        Assert.Equal(earlier.Sha256, stored.Sha256);
+    }
+
+    [Fact]
+    public async Task Manifest_has_the_root_key_when_the_header_of_the_backup_is_unknown()
+    {
+        new RootKeyCopies(_site.Layout).Add(Maker, MakerKey);
+        var file = _site.Regions.PrepareFileOf(Entry('a'));
+        await File.WriteAllTextAsync(file, "another header\n", Cancel);
+        using var repository = BackupRepositories.Open(_site.Settings);
+
+        await RegionUpload.PutAsync(_site.Layout, repository, RegionKey, Entry('a'), file, Cancel);
+
+        var listed = Assert.Single(await ListedBackup.ListAsync(_site.Settings, Cancel));
+        Assert.Equal(MakerKey, listed.Manifest!.OpenRootKey(RegionKey));
+    }
 }

@@ -201,6 +201,7 @@ public sealed class RepositoryRoundTests : IDisposable
     [InlineData(0, "abc")]
     [InlineData(22, "ac")]
     [InlineData(48, "ac")]
+    [InlineData(-48, "ac")]
     public async Task Refused_deletion_is_repeated_when_its_notice_is_gone_or_it_is_the_oldest_after_a_day(int hours, string stillRefused)
     {
         _site.List(Refused('a', 1), Refused('b', 3), Refused('c', 2), Refused('d', 0));
@@ -334,6 +335,54 @@ public sealed class RepositoryRoundTests : IDisposable
 
         _site.Api.Change(record => record.With(Owner with { Deleted = Now }));
         Assert.True(Assert.Single((await RunAsync()).Found) is { Region: Region, Store: Region });
+    }
+
+    [Fact]
+    public async Task Backup_with_a_wrong_size_is_not_read_back()
+    {
+        _site.List(_site.Put(Entry('a')));
+        File.AppendAllText(_site.PathOf('a', ".backup"), "x");
+
+        await RunAsync();
+
+        Assert.True(_site.Known('a') is { Damage: "its size has changed", Checked: null });
+    }
+
+    [Fact]
+    public async Task Upload_records_the_region_of_the_repository()
+    {
+        _site.List(_site.Keep(Entry('a') with { Region = "xx-east-2" }));
+
+        await RunAsync();
+
+        Assert.True(_site.Known('a') is { Region: "xx-east-2", Store: Region });
+    }
+
+    [Fact]
+    public async Task Refused_deletion_of_an_extra_backup_waits_while_it_has_its_own_notice()
+    {
+        _site.List(_site.Put(Entry('a') with { IsExtra = true, IsDeleted = true, Refused = Now }));
+        _site.Announce('a', ".replaced");
+
+        await RunAsync();
+
+        Assert.Equal(Now, _site.Known('a').Refused);
+    }
+
+    [Theory]
+    [InlineData(null, "xx-east-2")]
+    [InlineData("https://other.test", Region)]
+    public async Task Found_backup_stays_in_its_region_only_when_that_uses_the_same_server(string? url, string region)
+    {
+        _site.List();
+        var east = _site.Settings with { S3Endpoint = url };
+        _site.Regions.Replace("xx-east-2", east, Convert.ToHexStringLower(RegionKey), hasLogs: true);
+        _site.Put(Entry('a') with { Region = "xx-east-2" });
+
+        var found = Assert.Single((await RunAsync()).Found);
+
+        Assert.Equal(region, found.Region);
+        Assert.Equal(region, found.Store);
     }
 
     private Task<RegionSnapshot> RunAsync(double hours = 0) => new LocalBackupFiles(_site.Layout).StoreAsync(Region, _site.Api, Now.AddHours(hours), Cancel);

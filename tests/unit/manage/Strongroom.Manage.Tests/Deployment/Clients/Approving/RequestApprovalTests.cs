@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Clients.Approving;
 using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Files;
@@ -73,6 +74,25 @@ public sealed class RequestApprovalTests
         Assert.Equal("approve id alice answer True; reject id bob True", site.Calls);
 
         bool IsSigned(byte[] digest, ReadOnlyMemory<byte> signature) => pair.VerifyHash(digest, signature.ToArray(), DSASignatureFormat.Rfc3279DerSequence);
+    }
+
+    [Fact]
+    public void Application_for_another_cluster_gets_no_certificates()
+    {
+        using var machine = new MachineFolder();
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+
+        var refusal = Assert.Throws<RefusalException>(() =>
+            RequestApproval.Certify(
+                machine.Layout,
+                machine.Cluster,
+                new(ClusterName, "hsm-aaaaaaaaaaa", "127.0.0.2", QuestionOf(key), []),
+                new(machine.PathOf("roots")),
+                default
+            )
+        );
+
+        Assert.Equal("The request to join is not valid: its cluster is wrong.", refusal.Message);
     }
 
     private static WirePendingRequest Request(string operations) => new(1, "id", 0, operations, "", "", "", 1, false);

@@ -48,10 +48,18 @@ public sealed class BundleConnectionTests(TestHsm hsm)
         Assert.StartsWith(remedy, refusal.Remedy);
     }
 
-    [Fact]
-    public async Task Missing_client_certificate_is_refused()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Missing_or_damaged_client_certificate_is_refused(bool exists)
     {
         using var folder = new TemporaryDirectory();
+        if (exists)
+        {
+            File.WriteAllText(folder["client.crt"], "damaged");
+            File.WriteAllText(folder["client.key"], "damaged");
+        }
+
         var bundle = new Bundle(1, TestHsm.Cluster, hsm.KeySha256, hsm.Customer.Pem, [$"{hsm.EndPoint}"]);
         var connection = new BundleConnection(null, folder["client.crt"], folder["client.key"]);
 
@@ -60,6 +68,7 @@ public sealed class BundleConnectionTests(TestHsm hsm)
         );
 
         Assert.Contains("Cannot read the certificate", refusal.Message);
+        Assert.Contains($"{folder["client.crt"]} with the key {folder["client.key"]}:", refusal.Message);
     }
 
     [Theory]
@@ -106,5 +115,9 @@ public sealed class BundleConnectionTests(TestHsm hsm)
 
         Assert.True(present.IsSame(bundle with { Hsms = [$"{site.EndPoint}"] }));
         Assert.Contains("is just replacing its TLS key", refusal.Message);
+
+        var upperCase = ScriptedServingHsm.Key.ToUpperInvariant();
+        site.Hsm.On((GetClusterTrustRequest _) => new GetClusterTrustReply(upperCase, "", "CA", []));
+        Assert.Equal(upperCase, (await connection.UseAsync(bundle, _ => Task.CompletedTask, cancel)).ClusterKey);
     }
 }

@@ -24,6 +24,7 @@ public sealed class BundleInstallationTests : IDisposable
 
     private readonly TemporaryDirectory _folder = new();
     private readonly Layout _layout;
+    private string? _remedy;
 
     public BundleInstallationTests() => _layout = new(_folder.Path);
 
@@ -48,6 +49,7 @@ public sealed class BundleInstallationTests : IDisposable
 
         Assert.Contains("has credentials of shop, and this bundle has older ones", message, StringComparison.Ordinal);
         Assert.Equal(Now, BundleFiles.ReadInstalled(_layout)!.Issued);
+        Assert.EndsWith($"first delete {_layout.EnvironmentFile}.", _remedy, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -65,6 +67,7 @@ public sealed class BundleInstallationTests : IDisposable
 
         Assert.Equal("The bundle is stale: the cluster refuses its password for web.", await RefusalOfAsync(anonymous with { Pin = "web:a:b" }));
         Assert.Equal("UnattendedUser web:a:b; User web:a:b", site.Calls);
+        Assert.Equal(BundleInstallation.NewCredentials, _remedy);
 
         File.WriteAllText(_layout.EnvironmentFile, "");
         BundleFiles.WriteInstalled(_layout, anonymous with { Pin = "web:" });
@@ -88,6 +91,7 @@ public sealed class BundleInstallationTests : IDisposable
         var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
             BundleInstallation.RunAsync(_layout, bundle, null, new(null, null, null), TestContext.Current.CancellationToken)
         );
+        _remedy = refusal.Remedy;
         return refusal.Message;
     }
 }

@@ -102,6 +102,31 @@ public sealed class ClientHistoryTests : IDisposable
         Assert.Equal("192.0.2.1:2223", Assert.Single(ofNewClient.FormerHsms!));
     }
 
+    [Fact]
+    public void Earlier_bundle_does_not_remove_an_added_CA()
+    {
+        var installed = ClientHistory.Record(First with { EndpointCa = Pem("ab") }, First, First, mayBeDrill: false);
+
+        Assert.Equal(Pem("ab"), ClientHistory.Apply(First, installed, null).EndpointCa);
+    }
+
+    [Fact]
+    public void Earlier_endpoint_returns_when_the_client_has_none()
+    {
+        var withoutEndpoint = First with { Endpoint = null, EndpointCa = null };
+        var installed = ClientHistory.Record(withoutEndpoint, First, First, mayBeDrill: false);
+
+        Assert.Equal(First, ClientHistory.Apply(First, installed, null));
+    }
+
+    [Fact]
+    public void Next_key_of_the_bundle_stays_when_its_key_is_in_upper_case()
+    {
+        var given = Second with { ClusterKey = Key('B'), NextClusterKey = Key('d') };
+
+        Assert.Equal(Key('d'), ClientHistory.Apply(given, Installed, Learn('b', null)).NextClusterKey);
+    }
+
     private static string Key(char digit) => new(digit, 64);
 
     private ClusterFacts Learn(char key, char? next)
