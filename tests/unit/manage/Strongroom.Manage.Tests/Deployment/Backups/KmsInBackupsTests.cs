@@ -1,3 +1,4 @@
+using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Catalog;
@@ -187,6 +188,8 @@ public sealed class KmsInBackupsTests : IDisposable
         Kms.DiscardWaiting(Cluster.Cluster);
         Assert.Null(Kms.Install(Cluster, null, TimeProvider.System));
         Assert.Equal(other.Cluster, Kms.WaitingCluster);
+        Assert.True(Kms.TryReserve(other));
+        Assert.Equal("other records", Read(Kms.Arrival, "kms"));
 
         Assert.Equal(exists, Record.Exception(() => Kms.RequireRoom(Cluster.Cluster, replacesEndpoint: true)) is RefusalException);
         Assert.Equal(!exists, Kms.TryReserve(Cluster));
@@ -273,15 +276,127 @@ public sealed class KmsInBackupsTests : IDisposable
         Assert.Equal("other records", Read(Kms.Arrival, "kms"));
     }
 
+    [Fact]
+    public void Refusals_name_what_is_in_the_way()
+    {
+        Write(Kms.Arrival, "kms", "restored records");
+        Write(Layout.Root, "endpoint", "new users");
+        var ofEndpoint = Assert.Throws<RefusalException>(() => Kms.Install(Cluster, null, TimeProvider.System));
+        CreateKms(Layout.Root, BackupSite.OtherCluster);
+        var ofKms = Assert.Throws<RefusalException>(() => Kms.RequireRoom(Cluster.Cluster, replacesEndpoint: true));
+
+        Assert.Equal("endpoint", ofEndpoint.Subject);
+        Assert.EndsWith(
+            $"wait in {Kms.Arrival}, because {Layout.Root} has its own endpoint.",
+            ofEndpoint.Message,
+            StringComparison.Ordinal
+        );
+        Assert.Contains($"has the KMS of {BackupSite.OtherCluster},", ofKms.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Install_on_etcd_shares_the_KMS_and_moves_the_CA_and_still_waits_after_a_failure(bool hasAuthority)
+    {
+        DeployOnEtcd();
+        Assert.True(Kms.TryReserve(Cluster));
+        CreateKms(Kms.Arrival, Cluster.Cluster);
+        var restored = new EndpointFiles(Layout.RestoredKms);
+        restored.CreateFolder();
+        File.WriteAllText(restored.RecordFile, "{");
+        if (hasAuthority)
+        {
+            Directory.CreateDirectory(Layout.RestoredKms.Client);
+            File.WriteAllText(restored.Authority, "restored CA");
+        }
+
+        Assert.Throws<RefusalException>(() => Kms.Install(Cluster, null, TimeProvider.System));
+
+        Assert.True(new KmsFiles(Layout).Read()!.IsShared);
+        Assert.Equal(hasAuthority, new EndpointFiles(Layout).HasAuthority);
+        Assert.Equal(Cluster.Cluster, Kms.WaitingCluster);
+    }
+
+    [Fact]
+    public void Folder_of_a_KMS_without_settings_and_an_endpoint_with_damaged_users_are_moved_aside()
+    {
+        Assert.True(Kms.TryReserve(Cluster));
+        Write(Kms.Arrival, "kms", "restored records");
+        Write(Layout.Root, "kms", "unfinished");
+        Write(Layout.Root, "endpoint", "present users");
+        File.WriteAllText(Path.Combine(Layout.Root, "endpoint", "endpoint.json"), "{}");
+        File.WriteAllText(Path.Combine(Layout.Root, "endpoint", "records.sealed"), "damaged");
+
+        var aside = Kms.SetAside(TimeProvider.System)!;
+
+        Assert.Equal(("unfinished", "present users"), (Read(aside, "kms"), Read(aside, "endpoint")));
+    }
+
+    [Fact]
+    public void Only_the_endpoint_is_moved_aside_when_the_restored_KMS_is_already_in_place()
+    {
+        Assert.True(Kms.TryReserve(Cluster));
+        CreateKms(Layout.Root, Cluster.Cluster);
+        Write(Kms.Arrival, "endpoint", "restored users");
+        Write(Layout.Root, "endpoint", "new users");
+
+        Assert.Equal("new users", Read(Kms.SetAside(TimeProvider.System)!, "endpoint"));
+        Assert.NotNull(new KmsFiles(Layout).Read());
+    }
+
+    [Fact]
+    public async Task Search_for_the_KMS_is_refused_when_etcd_does_not_answer()
+    {
+        var kms = new KmsInBackups(Layout) { SharedStores = new OneStore(null) };
+        Assert.Null(await kms.FindStoreAsync(Cluster, BackupSite.Cancel));
+        DeployOnEtcd();
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => kms.FindStoreAsync(Cluster, BackupSite.Cancel));
+
+        Assert.Equal("Cannot look for the KMS's records in etcd: no answer", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Large_copy_of_the_records_is_left_out()
+    {
+        CreateKms(Layout.Root, Cluster.Cluster);
+        new EndpointFiles(Layout).Records.Update(_ => LocalRecords.Empty with { Revision = 1 });
+
+        // Readers take the zeros for an incomplete last frame.
+        var copy = Path.Combine(Layout.Root, "endpoint", "records.sealed");
+        using (var file = File.OpenHandle(copy, access: FileAccess.Write))
+        {
+            RandomAccess.SetLength(file, 3 << 20);
+        }
+
+        Assert.False(await HasCopyOfRecordsAsync());
+    }
+
+    [Fact]
+    public async Task Copy_is_left_out_while_the_files_of_the_first_release_have_all_its_records()
+    {
+        CreateKms(Layout.Root, Cluster.Cluster);
+        var endpoint = new EndpointFiles(Layout);
+        endpoint.CreateFolder();
+        using (var root = ServerRoot.OpenOrCreate(Path.Combine(endpoint.Folder, "root.key")))
+        {
+            var users = root.Seal("identities", """{"format":1,"accounts":["111122223333"],"users":[]}"""u8.ToArray());
+            await File.WriteAllBytesAsync(Path.Combine(endpoint.Folder, "identities.sealed"), users, BackupSite.Cancel);
+        }
+
+        endpoint.Records.Update(local => local);
+
+        Assert.True(File.Exists(Path.Combine(endpoint.Folder, "records.sealed")));
+        Assert.False(await HasCopyOfRecordsAsync());
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task KMS_of_a_cluster_on_etcd_is_restored_there_and_read_there_once_it_is_shared(bool isShared)
     {
-        var hsm = new HsmRecord(HsmId.New().Value, Cluster.Cluster, "127.0.0.1", "file", "a");
-        Directory.CreateDirectory(Layout.Hsm(hsm.Id));
-        PrivateFile.Write(Layout.HsmSettings(hsm.Id), $$"""{"store":"etcd://127.0.0.1:2379/{{Cluster.Cluster}}?ca=/a"}""");
-        DeploymentFile.Change(Layout, deployment => deployment with { Clusters = [Cluster], Hsms = [hsm] });
+        DeployOnEtcd();
         var files = SupervisedHsms.AddKms(Layout, Cluster.Cluster, isShared);
         var inEtcd = $"etcd://127.0.0.1:2379/{Cluster.Cluster}-kms?ca=/a";
         var kms = new KmsInBackups(Layout) { SharedStores = new OneStore("") };
@@ -291,6 +406,20 @@ public sealed class KmsInBackupsTests : IDisposable
     }
 
     public void Dispose() => _folder.Dispose();
+
+    private void DeployOnEtcd()
+    {
+        var hsm = new HsmRecord(HsmId.New().Value, Cluster.Cluster, "127.0.0.1", "file", "a");
+        Directory.CreateDirectory(Layout.Hsm(hsm.Id));
+        PrivateFile.Write(Layout.HsmSettings(hsm.Id), $$"""{"store":"etcd://127.0.0.1:2379/{{Cluster.Cluster}}?ca=/a"}""");
+        DeploymentFile.Change(Layout, deployment => deployment with { Clusters = [Cluster], Hsms = [hsm] });
+    }
+
+    private async Task<bool> HasCopyOfRecordsAsync()
+    {
+        var parts = await Kms.WriteAsync(Cluster, withKms: true, "backup", Task.FromResult, BackupSite.Cancel);
+        return parts!.Value.Files.Any(file => file.Name == "endpoint/records.sealed");
+    }
 
     private static void CreateKms(string root, string cluster) =>
         File.WriteAllText(
@@ -303,11 +432,13 @@ public sealed class KmsInBackupsTests : IDisposable
 
     private static string Read(string root, string folder) => File.ReadAllText(Path.Combine(root, folder, "file"));
 
-    private sealed class OneStore(string there) : IStoreKind
+    /// <param name="there">The only location that exists. Null if etcd does not answer.</param>
+    private sealed class OneStore(string? there) : IStoreKind
     {
         public bool Takes(string location) => true;
 
-        public ValueTask<bool> ExistsAsync(string location, CancellationToken cancel) => ValueTask.FromResult(location == there);
+        public ValueTask<bool> ExistsAsync(string location, CancellationToken cancel) =>
+            there is null ? throw new StoreException("no answer") : ValueTask.FromResult(location == there);
 
         public string? Folder(string location) => null;
 

@@ -60,6 +60,16 @@ public sealed class ApiRecordTests
     }
 
     [Fact]
+    public void Cluster_without_own_backups_is_restored_only_from_its_source()
+    {
+        var record = ApiRecord.Empty.With(Entry('a')).With(Entry('b'));
+        var cluster = Owner with { Cluster = OtherCluster };
+
+        Assert.Null(record.BackupToRestore(cluster));
+        Assert.Equal(IdOf('b'), record.BackupToRestore(cluster with { SourceBackup = IdOf('b') })?.Backup);
+    }
+
+    [Fact]
     public void Cluster_is_listed_until_its_deletion_begins()
     {
         using var site = new BackupSite(hasRepository: false);

@@ -1,5 +1,6 @@
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Clusters.Settings.Merging;
 using static Strongroom.Manage.Tests.Deployment.Backups.BackupSite;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups.Catalog;
@@ -122,6 +123,39 @@ public sealed class BackupChoicesTests
             var followed = SharedChoices.Follow(RecordOf(Entry('a')).With(Entry('b')), Cluster, records);
             return Letters(followed.Backups.Where(backup => backup.NeverExpires).Select(backup => backup.Backup));
         }
+    }
+
+    [Fact]
+    public void Promise_to_keep_a_backup_does_not_make_an_unfinished_one_ready()
+    {
+        var unfinished = RecordOf(Entry('a') with { State = BackupState.Creating });
+
+        var followed = SharedChoices.Follow(unfinished, Cluster, Stored(Kept)).Backups[0];
+
+        Assert.Equal((true, BackupState.Creating), (followed.NeverExpires, followed.State));
+    }
+
+    [Fact]
+    public void Quorum_keeps_other_changes_of_a_backup_that_still_never_expires()
+    {
+        var changed = Kept with { Policy = "{}", Sharing = new(1, IsChanged: true) };
+        var shared = Stored(Kept).Apply([new("cluster/quorum", [1])]);
+
+        Assert.Equal(changed, SharedChoices.KeepApproved(RecordOf(changed), Cluster, shared).Backups[0]);
+    }
+
+    // Machines with other releases read the same records.
+    [Fact]
+    public void Shared_records_keep_their_names_and_their_format()
+    {
+        var all = SharedChoices.Share(ApiRecord.Empty.With(Owner).With(Kept), Cluster, RecordSet.Empty).Shared;
+        var shared = SharedOwner.Share(Owner, all);
+
+        Assert.Equal("""{"hsm_type":"hsm2m.medium","retention_days":90,"tags":[],"subnets":[]}""", JsonOf("cluster"));
+        Assert.Equal("""{"never_expires":true,"tags":[],"policy":null,"policy_ids":null}""", JsonOf(IdOf('a')));
+        Assert.Equal($"\"{Account} {Region}\"", JsonOf("owner"));
+
+        string? JsonOf(string name) => shared.Find(SharedValue.Kind, $"api/{name}")?.Json;
     }
 
     [Fact]

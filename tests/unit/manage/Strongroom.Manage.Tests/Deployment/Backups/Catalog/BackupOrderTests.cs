@@ -14,6 +14,7 @@ public sealed class BackupOrderTests
     [InlineData(1, 4, 6, OtherMaker, 4, true)]
     [InlineData(1, 4, 6, OtherMaker, 5, false)]
     [InlineData(1, 4, 6, Maker, 4, false)]
+    [InlineData(1, 4, 5, OtherMaker, 0, false)]
     [InlineData(0, 4, 6, OtherMaker, 4, false)]
     public void Content_decides_before_the_date(int epoch, int sequence, int kms, string hsm, int minutesOlder, bool isNewer)
     {
@@ -86,6 +87,16 @@ public sealed class BackupOrderTests
         var sorted = BackupOrder.NewestFirst<BackupEntry>([outer, first, second], backup => backup);
 
         Assert.Equal("cba", Letters(sorted.Select(backup => backup.Backup)));
+    }
+
+    [Fact]
+    public void Equal_backup_is_not_newer_and_an_unknown_position_has_no_more_commits()
+    {
+        var unknown = Entry('a') with { Position = null };
+
+        Assert.False(BackupOrder.IsNewer(Entry('a') with { Backup = IdOf('b') }, Entry('a')));
+        Assert.False(BackupOrder.HasMoreThan(unknown, Entry('b')));
+        Assert.False(BackupOrder.HasMoreThan(Entry('b'), unknown));
     }
 
     [Fact]

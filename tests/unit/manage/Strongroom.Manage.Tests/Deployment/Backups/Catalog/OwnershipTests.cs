@@ -71,6 +71,19 @@ public sealed class OwnershipTests : IDisposable
     }
 
     [Fact]
+    public void Adopted_cluster_keeps_the_region_of_its_subnets_and_takes_no_backup_of_a_created_cluster()
+    {
+        var adopted = Owner with { Cluster = OtherCluster, IsAdopted = true, Subnets = [new("a", "old")] };
+        _site.List(Entry('a'));
+        _site.Api.Change(record => record.With(adopted));
+
+        Ownership.Take(_site.Api, _site.Layout, NewAccount, NewRegion);
+
+        Assert.Equal(ZoneSubnet.Of(NewAccount, Region, "a"), Assert.Single(_site.Api.Current.Clusters[1].Subnets));
+        Assert.Equal(Account, _site.Known('a').Account);
+    }
+
+    [Fact]
     public void Taken_cluster_gets_the_subnets_of_its_new_owner_and_a_repetition_changes_nothing()
     {
         var other = Owner with { Cluster = OtherCluster, IsAdopted = true, Account = NewAccount, Subnets = [new("a", "chosen")] };

@@ -27,6 +27,7 @@ public sealed class SharedOwnerTests
 
         Assert.All(outdated, cluster => Assert.Equal(adopted, Follow(cluster).Clusters[0]));
         Assert.Equal(Owner, Follow(Owner).Clusters[0]);
+        Assert.Same(adopted, Follow(adopted).Clusters[0]);
         Assert.Equal([Creator.Account, Account, "000000000003"], Follow(outdated[1]).Backups.Select(backup => backup.Account));
 
         ApiRecord Follow(ClusterEntry cluster) => SharedOwner.Follow(record.With(cluster), Cluster, Shared, account => account == Creator.Account);

@@ -155,6 +155,17 @@ public sealed class BackupAgeTests : CheckedSite
     }
 
     [Fact]
+    public void Backups_of_a_deleted_cluster_with_the_same_id_protect_no_keys()
+    {
+        Site.List(Entry('a') with { ClusterMade = Now.AddDays(-500) });
+        Assert.True(Check() is { Last: null, LastOfAnyMachine: null, Position: null });
+
+        Site.List(Entry('a'));
+        Site.Api.Change(record => record.With(Owner with { Deleted = Now }));
+        Assert.Null(Check().Last);
+    }
+
+    [Fact]
     public void Newest_manual_backup_of_the_cluster_gives_the_position_without_a_repository()
     {
         File.Delete(Site.Regions.RecordFile(Region));

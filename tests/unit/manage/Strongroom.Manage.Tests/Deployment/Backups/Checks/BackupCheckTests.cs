@@ -24,6 +24,7 @@ public sealed class BackupCheckTests : CheckedSite
     [InlineData("KMS repaired", "", "was backed up on")]
     [InlineData("outranked", "Outranked fault", "of epoch 5")]
     [InlineData("deleted early", "Scheduled warning", "on 2030-01-08")]
+    [InlineData("deleted by another machine", "Scheduled warning", "on 2030-01-08")]
     [InlineData("expired", "", "was backed up on")]
     [InlineData("extra deleted", "", "was backed up on")]
     [InlineData("old one deleted", "", "was backed up on")]
@@ -49,6 +50,7 @@ public sealed class BackupCheckTests : CheckedSite
             "KMS repaired" => [older with { KmsFault = "broken" }, newest with { HasKms = true }],
             "outranked" => [older with { Position = new(5, 1), IsForeign = true }, newest],
             "deleted early" => [pending, newest],
+            "deleted by another machine" => [pending with { DeletionCause = DeletionCause.Announced }, newest],
             "expired" => [pending with { DeletionCause = DeletionCause.Expired }, newest],
             "extra deleted" => [pending with { IsExtra = true }, newest],
             "old one deleted" => [pending with { Created = Now.AddDays(-90) }, newest],
@@ -82,6 +84,9 @@ public sealed class BackupCheckTests : CheckedSite
         File.WriteAllText(Site.Layout.ApiFile, "{");
 
         Assert.True(Check().Problems is [{ Kind: BackupProblemKind.Unreadable, IsFault: true }]);
+        Assert.Equal(Cluster, Check().Cluster);
+        var problem = Check().Problems[0];
+        Assert.Equal($"the backups of {Cluster} can't be checked: {problem.Origin}", problem.Text);
     }
 
     [Theory]
@@ -223,6 +228,39 @@ public sealed class BackupCheckTests : CheckedSite
 
         BackupFindings.Warn(Site.Layout.Root, [Check()], Site);
         Assert.Equal(2, Site.Reports.Count);
+
+        Site.Api.Change(record => record with { StoreFaults = [new("xx-east-2", "full", [])] });
+        var problems = ProblemsOf(inEast, Entry('b') with { IsMissing = true });
+        Assert.EndsWith($"is no longer in the repository {Site.Settings.Store}", problems, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Repository_of_another_region_is_checked_when_the_cluster_uses_it()
+    {
+        const string East = "xx-east-2";
+        var key = Convert.ToHexStringLower(RegionKey);
+        File.Delete(Site.Regions.RecordFile(Region));
+        Site.Regions.Replace(East, Site.Settings, key, hasLogs: true);
+        File.SetLastWriteTimeUtc(Site.Regions.RecordFile(East), Now.UtcDateTime);
+        Site.List();
+        Assert.True(Check().Problems is [{ Kind: BackupProblemKind.Overdue, IsFault: false }]);
+
+        Site.List(Entry('a', 1) with { Position = new(5, 1) }, Entry('b'));
+        Assert.Equal(BackupProblemKind.Outranked, Assert.Single(Check().Problems).Kind);
+
+        Site.Regions.Replace(East, Site.Settings with { Store = Site.NewFolder("next") }, key, hasLogs: true);
+        var problems = ProblemsOf(Entry('a', 1) with { IsMissing = true }, Entry('b'));
+        Assert.Contains($"former repository {Site.Settings.Store} yet", problems, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Manual_backup_without_the_KMS_is_a_warning_when_no_complete_backup_exists()
+    {
+        WriteKmsSettings();
+        var folder = Directory.CreateDirectory(Site.Layout.Backups).FullName;
+        File.WriteAllBytes(Path.Combine(folder, "first.backup"), ContentOf(Entry('a')));
+
+        Assert.True(Check().Problems is [{ Kind: BackupProblemKind.WithoutKms }, { Kind: BackupProblemKind.Overdue }]);
     }
 
     [Fact]

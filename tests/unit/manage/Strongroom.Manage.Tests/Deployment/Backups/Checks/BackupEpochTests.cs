@@ -63,7 +63,22 @@ public sealed class BackupEpochTests : CheckedSite
 
         Assert.All(harmless, earlier => Assert.Equal("", ProblemsOf(earlier, Entry('b'))));
         Assert.Equal("", ProblemsOf(high, Entry('b') with { IsFound = true }));
+        Assert.Equal("", ProblemsOf(high, Entry('b'), Entry('c') with { Position = new(6, 1), IsFound = true }));
+        Assert.Equal("", ProblemsOf(Entry('a', 1), Entry('b') with { Position = null }));
         Assert.Equal(text, ProblemsOf(high, Entry('b'), Entry('c') with { Position = new(6, 1), IsForeign = true }));
+    }
+
+    [Fact]
+    public void Outranking_backup_is_reported_once_and_only_with_a_repository()
+    {
+        var hsm = new HsmStatus(Maker, Cluster, HsmRunState.Active, "", "file", "", "", true, 1, 1, 1, 1, 1, new());
+        HsmStatus[] hsms = [hsm with { Epoch = 1 }];
+        Site.List(Entry('a', 1) with { Position = new(5, 1) }, Entry('b'));
+        Assert.Single(BackupCheck.Run(Site.Layout, Now, hsms)[0].Problems);
+
+        File.Delete(Site.Regions.RecordFile(Region));
+        Site.List(Site.Known('a'), Entry('b') with { IsMissing = true }, Entry('c'));
+        Assert.Empty(BackupCheck.Run(Site.Layout, Now, hsms)[0].Problems);
     }
 
     [Fact]

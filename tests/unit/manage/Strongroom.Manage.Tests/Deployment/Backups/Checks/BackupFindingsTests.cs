@@ -37,6 +37,10 @@ public sealed class BackupFindingsTests : IDisposable
 
         Assert.StartsWith("The KMS waits.\n", Assert.Single(_site.Reports).Text, StringComparison.Ordinal);
         Assert.Contains(remedy, _site.Output, StringComparison.Ordinal);
+        var command = OwnCommand.In(_site.Layout, "restore");
+        var removal = $"To do without it: rm -r {_site.Layout.RestoredKms.Root}";
+        var ending = restore == "interrupted" ? command : $"{command} --replace-endpoint\n{removal}";
+        Assert.EndsWith($":\n{ending}", _site.Output, StringComparison.Ordinal);
     }
 
     [Fact]

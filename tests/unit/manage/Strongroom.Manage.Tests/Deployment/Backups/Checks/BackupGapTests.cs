@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
@@ -48,6 +49,32 @@ public sealed class BackupGapTests : IAsyncDisposable
 
         Assert.Equal(new BackupGap(exists), await FindAsync(kmsSequence: copied));
         Assert.Equal(new BackupGap(false), await FindAsync(BackupSite.OtherCluster, copied));
+    }
+
+    [Theory]
+    [InlineData("kms/kms.json")]
+    [InlineData("endpoint/records.sealed")]
+    public async Task Keys_of_the_HSMs_are_counted_when_a_file_of_the_servers_is_damaged(string name)
+    {
+        AddHsm(3);
+        AddOldKms();
+        var file = Path.Combine(_site.Layout.Root, name);
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        await File.WriteAllTextAsync(file, "{", BackupSite.Cancel);
+
+        Assert.Equal(new BackupGap(true, 3), await FindAsync());
+    }
+
+    [Fact]
+    public async Task Silent_HSM_counts_as_unchanged_unless_the_caller_cancels()
+    {
+        using var silent = new UnixSocketServer(AddHsm(3).Link, backlog: 4);
+
+        Assert.Equal(new BackupGap(false), await FindAtOnceAsync(BackupSite.Cancel));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => FindAtOnceAsync(new CancellationToken(true)));
+
+        Task<BackupGap> FindAtOnceAsync(CancellationToken cancel) =>
+            BackupGap.FindAsync(_site.Layout, ClusterName, new(2, 10), BackupSite.Now, TimeSpan.Zero, cancel);
     }
 
     [Fact]

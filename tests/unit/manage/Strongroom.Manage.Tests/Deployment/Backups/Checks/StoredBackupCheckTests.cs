@@ -30,7 +30,21 @@ public sealed class StoredBackupCheckTests : CheckedSite
         File.Delete(Site.PathOf('a', ".backup"));
         Assert.Equal(FindingKind.BackupsNotStored, await ReadAsync());
 
-        async Task<FindingKind> ReadAsync() => Assert.Single(await StoredBackupCheck.RunAsync(Site.Layout, Cancel)).Kind;
+        Site.Put(Entry('a'));
+        await File.WriteAllTextAsync(Site.Regions.KeyFile(Region), "damaged", Cancel);
+        Assert.Equal(FindingKind.BackupsNotStored, await ReadAsync());
+
+        async Task<FindingKind> ReadAsync()
+        {
+            var finding = Assert.Single(await StoredBackupCheck.RunAsync(Site.Layout, Cancel));
+            if (finding.Kind != FindingKind.Passed)
+            {
+                Assert.Equal(Cluster, finding.Subject);
+                Assert.EndsWith($"--cluster {Cluster} --region {Region}", finding.Remedy, StringComparison.Ordinal);
+            }
+
+            return finding.Kind;
+        }
     }
 
     [Fact]
@@ -57,8 +71,13 @@ public sealed class StoredBackupCheckTests : CheckedSite
         Site.List(Site.Put(Entry('a')));
 
         var finding = Assert.Single(await StoredBackupCheck.RunAsync(Site.Layout, Cancel));
+        var version = Site.Regions.ReadVersion("xx-east-2");
+        Site.FlipBit('a');
+        var damage = Assert.Single(await StoredBackupCheck.RunAsync(Site.Layout, Cancel));
         Site.Api.Change(record => record with { StoreFaults = [new("xx-east-2", "full", [])] });
 
+        Assert.EndsWith($"--region {Region}", damage.Remedy, StringComparison.Ordinal);
+        Assert.NotEqual(version, Site.Regions.ReadVersion("xx-east-2"));
         Assert.Equal(FindingKind.Passed, finding.Kind);
         Assert.Equal(Site.Settings.Store, Check().Store);
         Assert.Equal($"backups of {Cluster} do not reach the repository {Site.Settings.Store}: full", ProblemsOf());

@@ -139,6 +139,21 @@ public sealed class ClusterBackupTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Automatic_backup_leaves_out_the_KMS_when_the_copy_of_its_records_is_damaged()
+    {
+        SupervisedHsms.AddKms(_site.Layout);
+        var endpoint = new EndpointFiles(_site.Layout);
+        endpoint.CreateFolder();
+        await File.WriteAllTextAsync(Path.Combine(endpoint.Folder, "records.sealed"), "damaged", Cancel);
+
+        var cluster = Owner with { Cluster = ClusterName };
+        var written = await new LocalBackupFiles(_site.Layout).BackupAsync(cluster, Entry('a'), Cancel);
+
+        Assert.False(written.HasKms);
+        Assert.Contains(endpoint.Folder, written.KmsFault, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Import_backs_up_the_files_of_the_first_release_before_it_retires_them()
     {
         SupervisedHsms.AddKms(_site.Layout);

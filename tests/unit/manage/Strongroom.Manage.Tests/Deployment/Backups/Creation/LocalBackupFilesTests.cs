@@ -82,6 +82,9 @@ public sealed class LocalBackupFilesTests : IDisposable
 
         File.WriteAllText(_site.Regions.KeyFile(Region), "damaged");
         Assert.Null(Local.KeyIdOf("xx-east-2"));
+
+        File.Delete(_site.Regions.KeyFile(Region));
+        Assert.Null(Local.KeyIdOf("xx-east-2"));
     }
 
     [Fact]
@@ -176,6 +179,40 @@ public sealed class LocalBackupFilesTests : IDisposable
 
         Assert.Equal(2, Local.FindBackups(new HashSet<string> { IdOf('c') }).Count);
         Assert.Equal(2, Directory.GetFiles(_site.Layout.BackupKeys).Length);
+    }
+
+    [Theory]
+    [InlineData(-1, true)]
+    [InlineData(1, false)]
+    public async Task Backup_lacks_changes_when_it_is_older_than_the_settings_of_the_KMS(int hours, bool lacks)
+    {
+        SupervisedHsms.AddKms(_site.Layout, Cluster);
+        var backup = Entry('a') with { Created = DateTimeOffset.UtcNow.AddHours(hours) };
+
+        Assert.Equal(lacks, await Local.LacksChangesAsync(backup, Cancel));
+    }
+
+    [Fact]
+    public async Task Only_the_named_backup_gets_a_notice()
+    {
+        var pending = Entry('a') with { State = BackupState.PendingDeletion, Deletion = Now.AddDays(7) };
+        _site.List(_site.Put(pending), _site.Put(pending with { Backup = IdOf('b') }));
+
+        await Local.UpdateNoticeAsync(IdOf('b'), _site.Api, Now, Cancel);
+
+        Assert.Equal((false, true), (_site.Has('a', Notices.Deleting), _site.Has('b', Notices.Deleting)));
+    }
+
+    [Fact]
+    public void Root_key_stays_while_a_kept_backup_in_the_repository_needs_it()
+    {
+        Directory.CreateDirectory(_site.Layout.BackupKeys);
+        File.WriteAllText(_site.Layout.RootKeyCopy(Maker), "needed");
+        File.WriteAllText(_site.Layout.RootKeyCopy(OtherMaker), "unused");
+
+        Local.DeleteUnusedKeys([Entry('a')]);
+
+        Assert.Equal("needed", File.ReadAllText(Assert.Single(Directory.GetFiles(_site.Layout.BackupKeys))));
     }
 
     [Fact]
