@@ -55,6 +55,9 @@ internal sealed class SupervisedHsms : IAsyncDisposable
 
     public ChildReport KmsReport { get; set; } = new(ChildReport.KmsName, ChildState.Running, 0, 1, "ready");
 
+    /// <summary>Runs before the supervisor reports its children.</summary>
+    public Action? BeforeReport { get; set; }
+
     public int Reloads => _supervisor.Verbs.Count(verb => verb == SupervisorVerb.Reload);
 
     public static KmsFiles AddKms(Layout layout, string cluster = ClusterName, bool isShared = false)
@@ -89,6 +92,7 @@ internal sealed class SupervisedHsms : IAsyncDisposable
     // A newer supervisor keeps the links in DIR/bin, so the tests need no installed programs.
     private ChildReport[] ListChildren()
     {
+        BeforeReport?.Invoke();
         var names = DeploymentFile.Read(Layout).Hsms.Select(hsm => hsm.Hsm).Append(ServersProgram.Name);
         return [.. names.Select(name => new ChildReport(name, ChildState.Waiting, 0, 1, "") { SenderVersion = "99.0.0" })];
     }

@@ -65,6 +65,14 @@ public sealed class BackupLoadingTests : IDisposable
             new BackupLoading(_site.Layout, cluster, new EndingCommands(exitCode)) { IsByOperator = true }.RunAsync("state", file, options, Cancel);
     }
 
+    [Fact]
+    public void Root_key_is_passed_with_its_full_path()
+    {
+        var arguments = RestoreOptions.ForTrial("root.key").RootKeyArguments();
+
+        Assert.Equal($"--root-key {Path.GetFullPath("root.key")}", string.Join(' ', arguments));
+    }
+
     private sealed class EndingCommands(int exitCode) : IHsmCommands
     {
         public SecretSource Source => SecretSource.None;

@@ -178,6 +178,7 @@ public sealed class RestoredPartsTests : IDisposable
         await _parts.InstallRepositoriesAsync(isReal, Cancel, (_site.Settings, Convert.ToHexStringLower(RegionKey)));
 
         Assert.Equal(isReal, Says("restored the settings for the audit log"));
+        Assert.Equal(isReal, Says("uses them after `strongroom hsm restart`"));
         Assert.Equal(isReal ? _site.Settings : null, _site.Regions.Read(Region));
     }
 
@@ -332,6 +333,56 @@ public sealed class RestoredPartsTests : IDisposable
 
         Assert.Equal("7 7", string.Join(' ', requests));
         Assert.Empty(parts.Missing);
+    }
+
+    [Fact]
+    public async Task Folder_that_the_replaced_KMS_creates_again_is_also_moved_aside()
+    {
+        await using var site = new SupervisedHsms();
+        site.Add();
+        new RestoredKmsFolder(site.Layout).Reserve(SupervisedHsms.ClusterName, replacesKms: true);
+        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).Run(TestHsm.RandomLoopback(), plainHttp: true);
+        SupervisedHsms.AddKms(site.Layout.RestoredKms);
+        SupervisedHsms.AddKms(site.Layout);
+        site.BeforeReport = () =>
+        {
+            site.BeforeReport = null;
+            SupervisedHsms.AddKms(site.Layout);
+        };
+        var parts = new RestoredParts(site.Layout, site.Cluster, site.Folder, site.Time);
+
+        await parts.InstallKmsAsync(null, replacesEndpoint: false, Cancel);
+
+        Assert.Empty(parts.Missing);
+        Assert.Equal(2, Directory.GetDirectories(site.Layout.Root, "before-restore-*").Length);
+    }
+
+    [Fact]
+    public async Task Replacing_the_endpoint_returns_missing_parts_without_waiting_for_the_KMS()
+    {
+        await using var site = new SupervisedHsms();
+        site.Add();
+        site.KmsReport = site.KmsReport with { State = ChildState.Waiting };
+        new RestoredKmsFolder(site.Layout).Reserve(SupervisedHsms.ClusterName, replacesKms: false);
+        new EndpointSetup(site.Layout.RestoredKms, TimeProvider.System).Run(TestHsm.RandomLoopback(), plainHttp: true);
+        SupervisedHsms.AddKms(site.Layout.RestoredKms);
+        var regions = new RegionFiles(site.Layout);
+        regions.Replace(Region, _lost.Settings, Convert.ToHexStringLower(RegionKey), hasLogs: true);
+        Directory.Delete(_lost.Settings.Store);
+        var options = new RestoreOptions(null, null, false, WithoutRegionStore: true, ReplaceEndpoint: true);
+
+        var missing = await new WaitingKms(site.Layout, site.Folder, site.Time, options).ReplaceEndpointAsync(Cancel);
+
+        var cause = $"The backups of {SupervisedHsms.ClusterName} go to {_lost.Settings.Store}, but don't arrive";
+        Assert.StartsWith(cause, Assert.Single(missing).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Backup_without_the_KMS_is_a_missing_part_with_advice()
+    {
+        _parts.NoteBackupWithoutKms();
+
+        Assert.Contains("`strongroom-backup 3`", Assert.Single(_parts.Missing).Remedy, StringComparison.Ordinal);
     }
 
     private Task<IReadOnlyList<RefusalException>> ReplaceEndpointAsync(bool isDrill) =>

@@ -2,6 +2,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Trail.Archiving;
 using static Strongroom.Manage.Tests.Deployment.Backups.BackupSite;
 
@@ -97,6 +98,7 @@ public sealed class RestoredRepositoryTests : IDisposable
     [InlineData("own", "other", "own", "own", false, true)]
     [InlineData("own", "other", null, "own", false, true)]
     [InlineData("other", "other", null, "own", false, true)]
+    [InlineData("other", "other", "third", "own", true, true)]
     public async Task Key_of_the_newest_backup_wins(string older, string newest, string? given, string expected, bool isWarned, bool isMissing)
     {
         _site.Put(Entry('a', 2), key: KeyOf(older));
@@ -108,8 +110,18 @@ public sealed class RestoredRepositoryTests : IDisposable
         Assert.Equal(isWarned, _site.Output.Contains("keeps the region key", StringComparison.Ordinal));
         Assert.Equal(isMissing, missing is not null);
         Assert.Equal(isMissing, missing?.Remedy?.StartsWith($"Choose the key {BackupManifest.IdOf(OtherKey)}", StringComparison.Ordinal) == true);
+        var (own, other) = (BackupManifest.IdOf(RegionKey), BackupManifest.IdOf(OtherKey));
+        var report = $"it uses the region key {other} from --region-key, which has replaced the key {own}";
+        Assert.Equal(expected == "other", _site.Output == report);
+        Assert.Equal(expected == "other", _site.Regions.ListUncopied(Region).Contains("logs"));
 
-        static byte[] KeyOf(string name) => name == "own" ? RegionKey : OtherKey;
+        static byte[] KeyOf(string name) =>
+            name switch
+            {
+                "own" => RegionKey,
+                "other" => OtherKey,
+                _ => MakerKey,
+            };
     }
 
     [Theory]
@@ -144,6 +156,76 @@ public sealed class RestoredRepositoryTests : IDisposable
         Assert.Null(await ChooseKeyAsync(OtherText));
 
         Assert.Equal(isReplaced ? OtherKey : RegionKey, _site.Regions.ReadKey(Region));
+    }
+
+    [Fact]
+    public async Task Only_the_newest_state_of_the_own_cluster_shows_that_a_key_is_outdated()
+    {
+        _site.Put(Entry('z', 5) with { Content = OtherCluster }, key: OtherKey);
+        Assert.Null(await ChooseKeyAsync(null));
+
+        _site.Put(Entry('a'));
+        _site.Put(Entry('b', 1), key: OtherKey);
+        Assert.NotNull(await ChooseKeyAsync(null));
+    }
+
+    [Fact]
+    public async Task Advice_names_the_region_that_has_the_repository()
+    {
+        File.Delete(_site.Regions.RecordFile(Region));
+        File.Delete(_site.Regions.KeyFile(Region));
+        _site.Regions.Replace("xx-east-2", _site.Settings, Convert.ToHexStringLower(RegionKey), hasLogs: true);
+        _site.Put(Entry('a'), key: OtherKey);
+
+        var missing = await ChooseKeyAsync(null);
+
+        var command = OwnCommand.In(_site.Layout, "backup repository set", "LOCATION", "--region", "xx-east-2");
+        Assert.EndsWith($"{command} --region-key FILE", missing?.Remedy, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task Given_key_wins_only_when_it_opens_the_newest_log(bool isGrowing, bool opensNewest)
+    {
+        _site.Put(Entry('a', 1));
+        await PutLogAsync("a.log", opensNewest ? RegionKey : OtherKey, Now.AddHours(-1));
+        await PutLogAsync("b.log", opensNewest ? OtherKey : RegionKey, Now);
+
+        await ChooseKeyAsync(OtherText);
+
+        Assert.Equal(opensNewest ? OtherKey : RegionKey, _site.Regions.ReadKey(Region));
+
+        async Task PutLogAsync(string name, byte[] key, DateTimeOffset written)
+        {
+            var logs = new LogRepository(_site.Settings, key, Cluster);
+            var piece = new LogPiece(name, 0, 3, isGrowing ? 0 : 3);
+            await logs.AddFolderAsync([Maker], isListed: name != "a.log", Cancel);
+            if (isGrowing)
+            {
+                await logs.AddFolderAsync([Maker, name], isListed: false, Cancel);
+            }
+
+            await logs.PutAsync(Maker, piece, [1, 2, 3], Cancel);
+            var files = Directory.GetFiles(_site.Settings.Store, piece.Name, SearchOption.AllDirectories);
+            File.SetLastWriteTimeUtc(Assert.Single(files), written.UtcDateTime);
+        }
+    }
+
+    [Fact]
+    public async Task Restored_key_stays_with_a_warning_when_the_logs_cannot_be_read()
+    {
+        _site.Put(Entry('a'));
+        var listed = await ListedBackup.ListAsync(_site.Settings, Cancel);
+        Directory.Delete(_site.Settings.Store, recursive: true);
+
+        Assert.Null(await _restored.ChooseKeyAsync(_site.Settings, listed, OtherText, Cancel));
+
+        Assert.Equal(RegionKey, _site.Regions.ReadKey(Region));
+        var warning = $"The region key was not compared with the logs in {_site.Settings.Store}: ";
+        Assert.StartsWith(warning, _site.Output, StringComparison.Ordinal);
     }
 
     private async Task<RefusalException?> ChooseKeyAsync(string? given) =>

@@ -1,12 +1,14 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Text.Json;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures;
@@ -17,6 +19,7 @@ using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Files;
 using Strongroom.Kms.Records;
 using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Manage.Tests.Deployment.Machines;
 using Strongroom.Pkcs11;
 using Strongroom.Store.Anchors;
 using Strongroom.Wire;
@@ -403,6 +406,44 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
         Assert.False(_site.Says("kms-new"));
     }
 
+    [Theory]
+    [InlineData("", true, false)]
+    [InlineData("names are not recorded", false, false)]
+    [InlineData("no password", false, true)]
+    [InlineData("hangs up", false, true)]
+    public async Task Lost_KMS_server_of_a_managed_etcd_is_withdrawn_or_named(string obstacle, bool isDone, bool warns)
+    {
+        var hsm = _site.Add();
+        AddKms(_site.Layout, isShared: true);
+        hsm.Report = hsm.Report with
+        {
+            Module = new()
+            {
+                KmsLagSeconds = new() { ["kms-lost"] = 0 },
+                Approvals = new(2, 2, false, []),
+            },
+        };
+        hsm.On<ChangeKmsServerRequest, ChangeKmsServerReply>(_ =>
+            obstacle == "hangs up" ? throw new IOException() : new(2)
+        );
+        _whileAsking = obstacle == "no password" ? () => throw new RefusalException("No password.") : null;
+        var cluster = _site.Cluster with { Member = new("a", "127.0.0.1", "store") };
+        var machines = new MachineList(_site.Layout, cluster);
+        Directory.CreateDirectory(machines.Files.Folder);
+        machines.Notes.WriteMachines([new("b", "b", "127.0.0.2", "", "store") { KmsServer = "kms-new" }]);
+        string[] recorded = obstacle == "names are not recorded" ? [] : ["kms-lost"];
+        new LostKmsServersFile(_site.Layout, cluster.Id).Write(recorded);
+
+        var lost = new LostKmsServers(_site.Layout, cluster, _site.Folder, _site.Time);
+        await lost.WithdrawAsync(AskAdmins, BackupSite.Cancel);
+
+        var command = OwnCommand.In(_site.Layout, "kms server delete", "--cluster", ClusterName, "kms-lost");
+        Assert.Equal(isDone, _site.Says("the lost KMS server kms-lost may no longer use keys"));
+        Assert.Equal(!isDone, _site.Says($"Withdraw each one that is lost:\n{command}"));
+        Assert.Equal(warns, _site.Says("The lost KMS server kms-lost was not withdrawn: "));
+        Assert.True(_site.Says($"replace it:\n{OwnCommand.In(_site.Layout, "kms rotate")}"));
+    }
+
     [Fact]
     public async Task KMS_server_of_a_present_machine_is_not_lost()
     {
@@ -459,6 +500,98 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
         Assert.All(failed, hsm => Assert.Contains($"{hsm.Name} is failed", _site.Printed, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("side.backup", false, "Its keys stay in DIR/backups/side.backup there")]
+    [InlineData(null, false, "It has no backup of them yet, so keep its disk")]
+    [InlineData("side.backup", true, null)]
+    public async Task Admins_are_warned_of_a_lost_side_except_in_a_recovery(string? file, bool recovers, string? note)
+    {
+        AddUnaccepted();
+        var address = TestHsm.RandomLoopback();
+        var (key, certificate) = MemberFiles.Generate("b", address);
+        await using var port = new ScriptedPort(address, MachinePort.Port, certificate, key);
+        var state = ScriptedCluster.Serving with { Fork = new("head") { OwnBackup = file, HasFailed = file is null } };
+        port.Answer = (200, JsonSerializer.Serialize(state, MachineJson.Default.MachineState));
+        var cluster = WithMember(recovers);
+        var machines = new MachineList(_site.Layout, cluster);
+        Directory.CreateDirectory(machines.Files.Folder);
+        machines.Notes.WriteMachines([new("b", "zone", $"{address}", certificate, "store")]);
+        var printed = "";
+        _whileAsking = () => printed = _site.Printed;
+
+        await RunAsync(cluster);
+
+        var warning = $"An acceptance gives up the commits that only the machine b has. {note}.\n";
+        Assert.Equal(note is not null, printed.StartsWith(warning, StringComparison.Ordinal));
+        Assert.Equal(note is not null, _site.Says("An acceptance gives up"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Lost_KMS_server_is_withdrawn_without_an_acceptance_only_by_named_admins(bool areNamed)
+    {
+        var hsm = _site.Add();
+        AddLostServer(hsm);
+        var acceptance = new StoreAcceptance(_site.Layout, _site.Cluster, AskAdmins, _site.Folder, _site.Time)
+        {
+            AreAdminsNamed = areNamed,
+        };
+
+        await acceptance.RunAsync(BackupSite.Cancel);
+
+        Assert.Equal(areNamed ? "ask, withdraw anna" : "", string.Join(", ", _calls));
+    }
+
+    [Fact]
+    public async Task Recovery_withdraws_no_KMS_server()
+    {
+        AddLostServer(AddUnaccepted());
+
+        await RunAsync(WithMember(isRecovering: true));
+
+        Assert.Equal("ask, accept anna signed", string.Join(", ", _calls));
+        Assert.True(new LostKmsServersFile(_site.Layout, _site.Cluster.Id).Exists);
+    }
+
+    [Fact]
+    public async Task Recovery_from_a_fork_needs_no_decision_for_the_KMS()
+    {
+        AddUnaccepted(isFork: true);
+        var records = new OlderRecords(AddKms(_site.Layout, isShared: true).Folder);
+
+        await RunAsync(WithMember(isRecovering: true));
+
+        Assert.Equal((true, false), (records.WentBack, records.IsUndecided));
+    }
+
+    [Fact]
+    public async Task Running_restore_keeps_its_entry_in_the_journal()
+    {
+        AddUnaccepted();
+        var entry = new JournalEntry("restore", ClusterName, [], "step");
+        new Journal(_site.Layout).Change("restore", ClusterName, _ => entry);
+        var acceptance = new StoreAcceptance(_site.Layout, _site.Cluster, AskAdmins, _site.Folder, _site.Time)
+        {
+            EndsRestore = false,
+        };
+
+        await acceptance.RunAsync(BackupSite.Cancel);
+
+        Assert.NotNull(new Journal(_site.Layout).Find("restore", ClusterName));
+    }
+
+    [Fact]
+    public async Task Acceptance_ignores_the_HSMs_of_other_clusters()
+    {
+        AddUnaccepted();
+
+        await RunAsync(_site.Cluster with { Cluster = BackupSite.OtherCluster });
+
+        Assert.Empty(_calls);
+        Assert.Equal("", _site.Printed);
+    }
+
     private static void Serve(ScriptedHsmSocket hsm) => hsm.Report = hsm.Report with { State = (ulong)HsmState.Active, Cause = "" };
 
     private ScriptedHsmSocket AddUnaccepted(ulong epoch = 1, ulong sequence = 1, bool isFork = false)
@@ -483,6 +616,24 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
         }
 
         return hsm;
+    }
+
+    private DeployedCluster WithMember(bool isRecovering) =>
+        _site.Cluster with
+        {
+            Member = new("a", "127.0.0.1", "store") { IsRecovering = isRecovering },
+        };
+
+    private void AddLostServer(ScriptedHsmSocket hsm)
+    {
+        AddEndpointAndKms();
+        hsm.Report = hsm.Report with { Module = new() { KmsLagSeconds = new() { ["kms-lost"] = 0 } } };
+        new LostKmsServersFile(_site.Layout, _site.Cluster.Id).Write(["kms-lost"]);
+        hsm.On<ChangeKmsServerRequest, ChangeKmsServerReply>(request =>
+        {
+            Note("withdraw", request.Words);
+            return new(2);
+        });
     }
 
     private void AddEndpointAndKms(string cluster = ClusterName)

@@ -48,6 +48,7 @@ public sealed class RepositoryExpiryTests : IDisposable
     [Theory]
     [InlineData("whole", false)]
     [InlineData("damaged", true)]
+    [InlineData("truncated", true)]
     [InlineData("without the KMS", true)]
     [InlineData("unusable keys", true)]
     [InlineData("other cluster", true)]
@@ -67,6 +68,10 @@ public sealed class RepositoryExpiryTests : IDisposable
         if (newer == "damaged")
         {
             _site.FlipBit('b');
+        }
+        else if (newer == "truncated")
+        {
+            _site.Write(IdOf('b') + ".backup", [1], Now.AddDays(-1));
         }
 
         await RunAsync(30);
@@ -170,6 +175,7 @@ public sealed class RepositoryExpiryTests : IDisposable
         Assert.Contains($"{IdOf('a')} {fate}", _site.Output, StringComparison.Ordinal);
         Assert.Contains($"deleted {(fault is "" ? 1 : 0)} of 1", _site.Output, StringComparison.Ordinal);
         Assert.Equal(fault is "" ? 1 : 4, bucket.Objects.Count);
+        Assert.Equal(refused == 0 ? ProgressKind.Done : ProgressKind.Line, _site.Reports[^1].Kind);
     }
 
     [Fact]
@@ -277,6 +283,45 @@ public sealed class RepositoryExpiryTests : IDisposable
 
         Assert.StartsWith($"{IdOf('a')} may be the newest backup", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(4, bucket.Objects.Count);
+    }
+
+    [Theory]
+    [InlineData(20, false)]
+    [InlineData(21, true)]
+    public async Task Notice_is_early_only_within_the_kept_days(int noticeAge, bool stays)
+    {
+        _site.Put(Entry('a', 50));
+        _site.Announce('a', daysAgo: noticeAge);
+        _site.Put(Entry('b', 45));
+
+        await RunAsync(30);
+
+        var advice = $"has arrived 30 days after it. To give it up, add --including-last-of {Cluster}.";
+        Assert.Equal(stays, _site.Has('a', ".backup"));
+        Assert.Equal(stays, _site.Output.Contains(advice, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Interrupted_deletion_leaves_the_notice_for_the_next_run()
+    {
+        _site.Put(Entry('a'));
+        _site.Announce('a');
+        var bucket = BucketServer.CopyOf(_site.Settings);
+        var prefix = $"p/{IdOf('a')}";
+        await using var server = await BucketServer.StartAsync(http =>
+        {
+            bucket.Fault = bucket.Objects.Count < 4 ? "can't delete" : "";
+            return bucket.AnswerAsync(http);
+        });
+        var expiry = new RepositoryExpiry(server.Settings, 0, _site, TimeProvider.System)
+        {
+            IncludingLastOf = Cluster,
+        };
+
+        Assert.Equal(1, await expiry.RunAsync(isDryRun: false, Cancel));
+
+        var left = bucket.Objects.Keys.Order(StringComparer.Ordinal);
+        Assert.Equal($"{prefix}.backup {prefix}.deleting p/readme", string.Join(' ', left));
     }
 
     private Task<int> RunAsync(int keptDays, string? includingLastOf = null) =>

@@ -118,6 +118,12 @@ public sealed class UnexpiringBackupsTests : IDisposable
             StringComparison.Ordinal
         );
 
+        Assert.Contains(OwnCommand.In(_site.Layout, "logs"), Find().Remedy, StringComparison.Ordinal);
+
+        new ExpiryRequest(IdOf('a'), Now, Now, IncludesLast: true).Write(_site.Layout, Region);
+        var subject = $"backups of {Cluster} by a deployment that has stored none for 100 days";
+        Assert.Equal(Finding.Passed($"{subject} will expire"), Find());
+
         _site.List(_site.Known('a') with { NeverExpires = true });
         Assert.Equal("", Found);
 
@@ -133,7 +139,18 @@ public sealed class UnexpiringBackupsTests : IDisposable
         _site.List(refused, refused with { Backup = IdOf('b'), Store = "xx-east-2" });
 
         Assert.Equal($"{Overdue(east.Store, 'b')}\n{Overdue(_site.Settings.Store, 'a')}", Found);
+        var prune = OwnCommand.Of("backup prune", "--repository", east.Store, "--s3-credentials", "FILE");
+        Assert.EndsWith(prune, UnexpiringBackups.Find(_site.Layout, Now)[0].Remedy, StringComparison.Ordinal);
 
         static string Overdue(string store, char letter) => $"backups are overdue, because {store} does not let this machine delete them: {IdOf(letter)}";
+    }
+
+    [Fact]
+    public void Own_backup_is_named_after_the_retention_time_of_its_cluster()
+    {
+        _site.List(Entry('a', 9), Entry('b', 9) with { Content = OtherCluster });
+        _site.Api.Change(record => record.With(Owner with { RetentionDays = 7 }));
+
+        Assert.EndsWith($"replaces them: {IdOf('a')} in {Region}", Found, StringComparison.Ordinal);
     }
 }

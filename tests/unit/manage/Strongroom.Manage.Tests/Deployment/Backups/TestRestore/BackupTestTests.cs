@@ -14,6 +14,9 @@ public sealed class BackupTestTests : IAsyncDisposable
 {
     private static readonly TestAuthority Root = new("root");
 
+    // The copy must not use the cluster's etcd.
+    private static readonly DeployedCluster OnEtcd = Owner.ToDeployed() with { Etcd = [] };
+
     private readonly BackupSite _site = new();
     private readonly RecordedHsmCommands _commands = new();
     private readonly List<string> _calls = [];
@@ -102,10 +105,11 @@ public sealed class BackupTestTests : IAsyncDisposable
 
         var folder = _site.Layout.BackupTest.Root;
         var key = isStored ? $"{folder}/root.key" : _site.Layout.RootKeyCopy(Maker);
-        Assert.StartsWith(
-            $"restore --state {folder}/hsm --backup {folder}/{IdOf('a')}.backup --root-key {key}",
-            Assert.Single(_commands.Calls).Line,
-            StringComparison.Ordinal
+        var arrival = _site.Layout.BackupTest.RestoredKms.Root;
+        var kms = isStored ? "" : $" --kms-store {arrival}/kms/records/kms.db --kms-files {arrival}";
+        Assert.Equal(
+            $"restore --state {folder}/hsm --backup {folder}/{IdOf('a')}.backup --root-key {key}{kms}",
+            Assert.Single(_commands.Calls).Line
         );
         Assert.Equal(["accept anna", $"check {folder}/check '{(isStored ? "" : $"{folder}/kms/records/kms.db")}'"], _calls);
         Assert.Equal($"fetched {IdOf('a')} of 2030-01-01 00:00:00Z from {(isStored ? _site.Settings.Store : _site.Layout.Regions)}", _site.Reports[0].Text);
@@ -159,8 +163,37 @@ public sealed class BackupTestTests : IAsyncDisposable
         Assert.False(Directory.Exists(_site.Layout.BackupTest.Root));
     }
 
+    [Fact]
+    public async Task Backup_of_an_earlier_release_passes_without_a_position()
+    {
+        _site.List(_site.Put(Entry('a') with { Position = null }));
+
+        await RunAsync();
+
+        Assert.EndsWith("has opened every key", _site.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Supervisor_removes_the_folder_of_a_killed_test_even_after_a_failed_attempt()
+    {
+        using var stop = new CancellationTokenSource();
+        var folder = new TrialHsmFolder(_site.Layout);
+        folder.Create();
+        var brokenLock = Directory.CreateDirectory(folder.Root + ".lock");
+
+        var cleaning = BackupTest.CleanUpAsync(_site.Layout, _site.Clock, stop.Token);
+        var pause = await _site.Clock.NextWaitAsync();
+        brokenLock.Delete();
+        _site.Clock.Advance(pause);
+        await _site.Clock.NextWaitAsync();
+        await stop.CancelAsync();
+        await cleaning;
+
+        Assert.False(folder.Exists);
+    }
+
     private BackupTest NewTest(string? user = null) =>
-        new(_site.Layout, Owner.ToDeployed(), _ceremony, user, _commands, new ScriptedStart(_site, Path.Combine(_ceremony, "t.sock")), _site.Clock);
+        new(_site.Layout, OnEtcd, _ceremony, user, _commands, new ScriptedStart(_site, Path.Combine(_ceremony, "t.sock")), _site.Clock);
 
     private async Task RunAsync()
     {

@@ -29,8 +29,23 @@ public sealed class ClusterKeyTrialTests(TestHsm hsm)
         await session.GenerateKeyAsync(new(Ckm.AesKeyGen, 0), aes, Cancel);
         Assert.Contains("has no AES key that may encrypt", (await Assert.ThrowsAsync<RefusalException>(() => TryAsync())).Message, StringComparison.Ordinal);
 
-        await session.GenerateKeyPairAsync(new(Ckm.EcKeyPairGen, 0), p256, [new(Cka.Token, yes), new(Cka.Sign, yes)], Cancel);
-        Assert.StartsWith("trial has signed", await TryAsync(), StringComparison.Ordinal);
+        WireAttribute onlyCbc = new(Cka.AllowedMechanisms, BitConverter.GetBytes(Ckm.AesCbc));
+        await session.GenerateKeyAsync(new(Ckm.AesKeyGen, 0), [.. aes, new(Cka.Encrypt, yes), onlyCbc], Cancel);
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => TryAsync());
+        Assert.DoesNotContain("has no AES key", refusal.Message, StringComparison.Ordinal);
+
+        WireAttribute[] signs = [new(Cka.Token, yes), new(Cka.Sign, yes)];
+        WireAttribute[] rsa2048 =
+        [
+            new(Cka.ModulusBits, BitConverter.GetBytes(2048UL)),
+            new(Cka.PublicExponent, new byte[] { 1, 0, 1 }),
+            new(Cka.Token, yes),
+        ];
+        var rsa = await session.GenerateKeyPairAsync(new(Ckm.RsaPkcsKeyPairGen, 0), rsa2048, signs, Cancel);
+        Assert.Equal($"trial has signed with the cluster's key 0x{rsa.PrivateHandle:x16}", await TryAsync());
+
+        var ec = await session.GenerateKeyPairAsync(new(Ckm.EcKeyPairGen, 0), p256, signs, Cancel);
+        Assert.Equal($"trial has signed with the cluster's key 0x{ec.PrivateHandle:x16}", await TryAsync());
 
         await session.GenerateKeyAsync(new(Ckm.AesKeyGen, 0), [.. aes, new(Cka.Encrypt, yes)], Cancel);
         Assert.StartsWith("trial has encrypted", await TryAsync(), StringComparison.Ordinal);

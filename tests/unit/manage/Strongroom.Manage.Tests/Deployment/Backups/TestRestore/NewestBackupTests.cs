@@ -2,6 +2,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.TestRestore;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Procedures.Reporting;
 using static Strongroom.Manage.Tests.Deployment.Backups.BackupSite;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups.TestRestore;
@@ -78,7 +79,10 @@ public sealed class NewestBackupTests
         using var site = new BackupSite(hasRepository: false);
         var cluster = site.Deploy();
         site.List();
-        await Assert.ThrowsAsync<RefusalException>(() => NewestBackup.FindAsync(site.Layout, cluster, site.Clock, Cancel));
+        var search = NewestBackup.FindAsync(site.Layout, cluster, site.Clock, Cancel);
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => search);
+        var create = OwnCommand.In(site.Layout, "backup create", "--cluster", Cluster, "--region", Region);
+        Assert.Equal(create, refusal.Remedy);
 
         site.List(site.Keep(Entry('a')));
         var newest = await NewestBackup.FindAsync(site.Layout, cluster, site.Clock, Cancel);
@@ -130,5 +134,29 @@ public sealed class NewestBackupTests
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => newest.FetchAsync(site.NewFolder("trial"), Cancel));
 
         Assert.Equal($"Cannot fetch {IdOf('a')} from {site.Settings.Store}: the repository does not have its root key", refusal.Message);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public async Task Fetch_uses_the_repository_and_key_of_another_region(bool hasOwnRepository, bool isListed)
+    {
+        using var site = new BackupSite(hasRepository: false);
+        site.Regions.Replace("xx-east-2", site.Settings, Convert.ToHexStringLower(OtherKey), hasLogs: true);
+        if (hasOwnRepository)
+        {
+            var own = site.Settings with { Store = site.NewFolder("west") };
+            site.Regions.Replace(Region, own, Convert.ToHexStringLower(RegionKey), hasLogs: true);
+        }
+
+        var stored = site.Put(Entry('a'), key: OtherKey) with { Store = "xx-east-2" };
+        site.List(isListed ? [stored] : []);
+
+        var newest = await NewestBackup.FindAsync(site.Layout, site.Deploy(), site.Clock, Cancel);
+        var (_, rootKey) = await newest.FetchAsync(site.NewFolder("trial"), Cancel);
+
+        Assert.Equal(site.Settings, newest.Store);
+        Assert.Equal(MakerKey, await File.ReadAllBytesAsync(rootKey!, Cancel));
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.TestRestore;
 using Strongroom.Deployment.Disk;
@@ -56,9 +57,12 @@ public sealed class TrialHsmTests
         Directory.CreateDirectory(hsm.State);
         await using var scripted = new ScriptedHsmSocket(new(hsm.Id.Value, BackupSite.Cluster, "127.0.0.2", "passphrase", "a"), folder["hsm.sock"], hsm.Socket);
         scripted.On<GetCertificatesRequest, GetCertificatesReply>(_ => new("", "", "", "", cluster.Pem, customer.Pem));
+        using var certificate = customer.IssueServer(IPAddress.Loopback);
+        var ofClient = SslStreamCertificateContext.Create(certificate, null, offline: true);
 
-        var options = await hsm.ClientOptionsAsync(BackupSite.Owner.ToDeployed(), clientCertificate: null, BackupSite.Cancel);
+        var options = await hsm.ClientOptionsAsync(BackupSite.Owner.ToDeployed(), ofClient, BackupSite.Cancel);
 
+        Assert.Same(ofClient, options.ClientCertificate);
         var endPoint = Assert.Single(options.Hsms);
         Assert.Equal((BackupSite.Cluster, true, 2223), (options.ClusterId, IPAddress.IsLoopback(endPoint.Address), endPoint.Port));
         Assert.Equal(customer.Pem, await File.ReadAllTextAsync(Path.Combine(hsm.Folder, "customerCA.crt"), BackupSite.Cancel));

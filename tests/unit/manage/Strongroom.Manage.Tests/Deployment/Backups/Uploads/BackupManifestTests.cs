@@ -17,6 +17,7 @@ public sealed class BackupManifestTests
     [InlineData("hsm")]
     [InlineData("region")]
     [InlineData("mode")]
+    [InlineData("HSM type")]
     [InlineData("root of trust")]
     public void Parse_refuses_a_wrong_field(string field)
     {
@@ -28,6 +29,7 @@ public sealed class BackupManifestTests
             "hsm" => Whole with { Backup = Entry('a') with { Hsm = "../hsm" } },
             "region" => Whole with { Backup = Entry('a') with { Region = "../region" } },
             "mode" => Whole with { Backup = Entry('a') with { Mode = "other" } },
+            "HSM type" => Whole with { Backup = Entry('a') with { HsmType = null! } },
             _ => Whole with { RootOfTrust = "other" },
         };
 
@@ -116,5 +118,25 @@ public sealed class BackupManifestTests
             Assert.Equal(backup.Tags[0], Assert.Single(parsed.Backup.Tags));
             Assert.Null(parsed.RegionKeyId);
         }
+    }
+
+    [Fact]
+    public void Parse_refuses_null_and_accepts_a_backup_without_tags()
+    {
+        var untagged = Whole with { Backup = Entry('a') with { Tags = null! } };
+
+        Assert.Throws<DamagedManifestException>(() => BackupManifest.Parse("null"u8.ToArray(), IdOf('a')));
+        Assert.Empty(BackupManifest.Parse(untagged.Write(), IdOf('a')).Backup.Tags);
+    }
+
+    [Fact]
+    public void Check_tells_whether_there_is_a_root_key_and_names_both_region_keys()
+    {
+        var damaged = Assert.Throws<DamagedManifestException>(() => Whole.CheckRootKey(OtherKey));
+
+        var (used, given) = (BackupManifest.IdOf(RegionKey), BackupManifest.IdOf(OtherKey));
+        Assert.Equal($"it was made with another region key, {used}, than {given}", damaged.Message);
+        Assert.True(Whole.CheckRootKey(RegionKey));
+        Assert.False(BackupManifest.Of(Entry('a'), null, RegionKey).CheckRootKey(OtherKey));
     }
 }

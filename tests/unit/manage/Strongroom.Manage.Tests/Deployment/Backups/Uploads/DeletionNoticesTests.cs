@@ -117,6 +117,25 @@ public sealed class DeletionNoticesTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task Refused_deletion_of_a_replaced_backup_is_not_cancelled()
+    {
+        _site.List(_site.Put(Entry('a') with { IsExtra = true }) with { IsDeleted = true, Refused = Now });
+
+        Assert.True((await UpdateAsync()).IsDeleted);
+    }
+
+    [Fact]
+    public async Task Notice_of_another_machine_keeps_its_date()
+    {
+        _site.List(_site.Put(Announced with { IsAnnounced = false }));
+        _site.Announce('a', daysAgo: 3);
+
+        await UpdateAsync();
+
+        Assert.Equal(Now.AddDays(-3).UtcDateTime, File.GetLastWriteTimeUtc(_site.PathOf('a', Notices.Deleting)));
+    }
+
     private async Task<BackupEntry> UpdateAsync()
     {
         await new LocalBackupFiles(_site.Layout).UpdateNoticeAsync(IdOf('a'), _site.Api, Now, Cancel);
