@@ -172,6 +172,122 @@ public sealed class S3RepositoryTests : IDisposable
         Assert.Equal(left.Length, bucket.Objects.Count);
     }
 
+    [Fact]
+    public async Task Delete_markers_stay_while_a_version_is_locked()
+    {
+        _versions.Insert(1, ("p/a", "m", true));
+        _locked = "1";
+
+        await Assert.ThrowsAsync<DeletionRefusedException>(() => DeleteAsync());
+
+        Assert.Equal("1m3", string.Concat(_versions.Select(version => version.Id)));
+    }
+
+    [Fact]
+    public async Task Listings_leave_out_subfolders_and_versions_continue_at_both_markers()
+    {
+        const string More = """
+            <IsTruncated>true</IsTruncated>
+            <NextKeyMarker>p/a</NextKeyMarker><NextVersionIdMarker>1</NextVersionIdMarker>
+            """;
+        List<string> queries = [];
+        await using var server = await BucketServer.StartAsync(http =>
+        {
+            var query = http.Request.Query;
+            queries.Add($"{query["prefix"]},{query["delimiter"]},{query["key-marker"]},{query["version-id-marker"]}");
+            var versions = $"<ListVersionsResult>{(queries.Count == 3 ? "" : More)}</ListVersionsResult>";
+            var page = query.ContainsKey("versions") ? versions : "<ListBucketResult></ListBucketResult>";
+            return WriteAsync(http, 200, page);
+        });
+        using var repository = BackupRepositories.Open(server.Settings);
+
+        await repository.ListAsync(withVersions: false, BackupSite.Cancel);
+        await repository.ListAsync(withVersions: true, BackupSite.Cancel);
+        Assert.Equal(["p/,/,,", "p/,/,,", "p/,/,p/a,1"], queries);
+
+        // From now on, each page names the same next page.
+        var endless = repository.ListAsync(withVersions: true, BackupSite.Cancel);
+        var failure = await Assert.ThrowsAsync<IOException>(() => endless);
+        Assert.Contains("does not end", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task File_without_versions_is_deleted_by_name_and_remains_when_a_batch_only_hides_it()
+    {
+        const string Versions = """
+            <Version><Key>p/a</Key><VersionId>null</VersionId></Version>
+            <Version><Key>p/a.json</Key><VersionId>7</VersionId></Version>
+            <Version><Key>p/b</Key><VersionId>null</VersionId></Version>
+            <Version><Key>p/c</Key><VersionId>null</VersionId></Version>
+            """;
+        const string Deleted = """
+            <DeleteResult>
+              <Deleted><Key>p/a</Key></Deleted>
+              <Deleted><Key>p/b</Key><DeleteMarker>true</DeleteMarker></Deleted>
+            </DeleteResult>
+            """;
+        List<string> deletions = [];
+        await using var server = await BucketServer.StartAsync(async http =>
+        {
+            var request = http.Request;
+            if (request.Method == "GET")
+            {
+                // The batch's listing has more pages, but the first one already ends after the batch's last key.
+                var more = request.Query["prefix"] == "p/" ? "<IsTruncated>true</IsTruncated>" : "";
+                await WriteAsync(http, 200, $"<ListVersionsResult>{more}{Versions}</ListVersionsResult>");
+                return;
+            }
+
+            using var reader = new StreamReader(request.Body);
+            var sent = $"{request.QueryString} {await reader.ReadToEndAsync(http.RequestAborted)}";
+            var hasVersion = sent.Contains("VersionId", StringComparison.OrdinalIgnoreCase);
+            deletions.Add(hasVersion ? sent : request.Method);
+            await WriteAsync(http, 200, request.Method == "POST" ? Deleted : "");
+        });
+        using var repository = BackupRepositories.Open(server.Settings);
+
+        await repository.DeleteAsync("a", BackupSite.Cancel);
+        var remaining = await repository.DeleteBatchAsync(["a", "b"], BackupSite.Cancel);
+
+        Assert.Equal(["DELETE", "POST"], deletions);
+        Assert.Equal("b", Assert.Single(remaining));
+    }
+
+    [Fact]
+    public async Task Error_that_is_not_a_refusal_fails_the_request_and_names_the_repository()
+    {
+        var bucket = new TestBucket();
+        var failing = "";
+        await using var server = await BucketServer.StartAsync(async http =>
+        {
+            if (http.Request.Method != failing && !http.Request.Query.ContainsKey(failing))
+            {
+                await bucket.AnswerAsync(http);
+                return;
+            }
+
+            await http.Request.Body.CopyToAsync(Stream.Null, http.RequestAborted);
+            await WriteAsync(http, 404, "<Error><Code>Missing</Code><Message>Gone.</Message></Error>");
+        });
+        using var repository = BackupRepositories.Open(server.Settings);
+        (string Failing, Func<Task> Run)[] cases =
+        [
+            ("PUT", () => repository.UploadAsync("a", [1], BackupSite.Cancel)),
+            ("DELETE", () => repository.DeleteAsync("a", BackupSite.Cancel)),
+            ("POST", () => repository.DeleteBatchAsync(["a", "b"], BackupSite.Cancel)),
+            ("versions", () => repository.ListAsync(withVersions: true, BackupSite.Cancel)),
+            ("versions", () => repository.DeleteAsync("a", BackupSite.Cancel)),
+            ("versions", () => repository.DeleteBatchAsync(["a", "b"], BackupSite.Cancel)),
+        ];
+
+        foreach (var (request, run) in cases)
+        {
+            failing = request;
+            var failure = await Assert.ThrowsAsync<IOException>(run);
+            Assert.Equal("s3://bucket/p/ can't be used: Gone (Missing, HTTP 404)", failure.Message);
+        }
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private Task DeleteAsync(string moreCredentials = "") =>

@@ -1,12 +1,15 @@
+using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Manage.Tests.Deployment.Servers;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 using static Strongroom.Manage.Tests.Deployment.Backups.BackupSite;
 
@@ -68,7 +71,27 @@ public sealed class ManualBackupsTests : IDisposable
     // A backup waits for the next second of the real clock, so the cases run at the same time.
     [Fact]
     public Task Backup_has_the_chosen_parts_at_the_chosen_place() =>
-        Task.WhenAll(BackUpIntoDirAsync(), BackUpIntoFileAsync(), FailToCopyAsync(), BackUpIntoRegionAsync(), StoreAfterChangeAsync(), FailToStoreAsync());
+        Task.WhenAll(
+            BackUpIntoDirAsync(),
+            BackUpIntoFileAsync(),
+            FailToCopyAsync(),
+            BackUpIntoRegionAsync(),
+            StoreAfterChangeAsync(),
+            FailToStoreAsync(),
+            StoreInRepositoryOfOtherMachineAsync(),
+            WarnAfterChangeAsync(inHsm: new HsmRefusedException("", Ckr.FunctionFailed, "refused")),
+            WarnAfterChangeAsync(inHsm: new IOException("hangs up")),
+            WarnAfterChangeAsync(inHsm: null)
+        );
+
+    [Fact]
+    public async Task Cluster_without_KMS_servers_lacks_no_KMS()
+    {
+        await using var machine = new BackupMachine(hasKms: false);
+        machine.Hsm.Report = machine.Hsm.Report with { Module = new() { HasKmsServers = false } };
+
+        Assert.False(await new ManualBackups(machine.Layout).LacksKmsAsync(machine.Cluster, Cancel));
+    }
 
     [Theory]
     [InlineData(null, false)]
@@ -142,6 +165,7 @@ public sealed class ManualBackupsTests : IDisposable
         Assert.Equal(Assert.Single(Directory.GetFiles(machine.Layout.RegionBackups(Region))), backup.File);
         Assert.EndsWith(".backup", backup.File, StringComparison.Ordinal);
         Assert.False(BackupFile.Read(backup.File).HasKms);
+        Assert.True(BackupPosition.Find(machine.Layout, backup.File) is { Epoch: 2, Sequence: 3 });
         Assert.Null(hsm);
         Assert.True(File.Exists(machine.Layout.RootKeyCopy(machine.Hsm.Name)));
     }
@@ -172,6 +196,37 @@ public sealed class ManualBackupsTests : IDisposable
         Assert.Equal(($"The backup has not reached {repository}, and is only in {kept}: full", Problem.BackupNotStored), (refusal.Message, refusal.Problem));
         Assert.EndsWith($"--cluster {MachineFolder.ClusterName} --region {Region}", refusal.Remedy, StringComparison.Ordinal);
         Assert.True(BackupFile.Read(kept).HasKms);
+    }
+
+    private static async Task StoreInRepositoryOfOtherMachineAsync()
+    {
+        await using var other = new BackupMachine();
+        await using var machine = new BackupMachine();
+        var repository = other.AddRepository(Region);
+        new SharedSettings(other.Layout).CommitEdits();
+        machine.CopyRecordsOf(other);
+        machine.Upload = file => File.Move(file, Path.Combine(repository, Path.GetFileName(file)));
+
+        var (backup, _) = await machine.MakeAsync(new() { Region = Region });
+
+        Assert.Equal(Assert.Single(Directory.GetFiles(repository, "*.backup")), backup.File);
+    }
+
+    // Without a failure in the HSM, the command fails after the HSM has written the file.
+    private static async Task WarnAfterChangeAsync(Exception? inHsm)
+    {
+        await using var machine = new BackupMachine();
+        machine.AddRepository(new RegionFiles(machine.Layout).HomeRegion);
+        machine.Upload = _ => throw new IOException("full");
+        if (inHsm is not null)
+        {
+            machine.Hsm.On<BackupWithKmsRequest, BackupWithKmsReply>(_ => throw inHsm);
+        }
+
+        var backups = new ManualBackups(machine.Layout);
+        Assert.False(await backups.TryStoreAsync(machine.Cluster, machine, new TestClock(), Cancel));
+
+        Assert.Contains(machine.Reports, report => report.Text.StartsWith("No backup has", StringComparison.Ordinal));
     }
 
     /// <summary>A machine with a scripted HSM whose cluster has KMS servers.</summary>
@@ -209,6 +264,8 @@ public sealed class ManualBackupsTests : IDisposable
 
         /// <summary>Acts for the servers when a backup waits for them. It gets the backup's file.</summary>
         public Action<string> Upload { get; set; } = _ => { };
+
+        public void CopyRecordsOf(BackupMachine other) => _hsms.Store(other._hsms.Stored);
 
         public string AddRepository(string region)
         {

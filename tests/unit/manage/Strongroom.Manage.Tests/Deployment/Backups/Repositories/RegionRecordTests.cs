@@ -20,12 +20,14 @@ public sealed class RegionRecordTests
     [Theory]
     [InlineData("../west", ".", null, null, "is not a region")]
     [InlineData("xx-west-1", "", null, null, "is empty")]
+    [InlineData("xx-west-1", " ", null, null, "is empty")]
     [InlineData("xx-west-1", "missing", null, null, "There is no folder")]
     [InlineData("xx-west-1", ".", "https://s3.invalid", null, "is a folder")]
     [InlineData("xx-west-1", ".", null, "keys", "is a folder")]
     [InlineData("xx-west-1", "nfs://share", null, "keys", "neither a folder")]
     [InlineData("xx-west-1", "s3://", null, "keys", "neither a folder")]
     [InlineData("xx-west-1", "s3://bucket", null, null, "access key")]
+    [InlineData("xx-west-1", "s3://bucket", "s3.invalid", "keys", "is not the URL")]
     [InlineData("xx-west-1", "s3://bucket", "ftp://s3.invalid", "keys", "is not the URL")]
     public void Parse_refuses_wrong_settings(string region, string repository, string? endpoint, string? credentials, string cause)
     {
@@ -52,6 +54,7 @@ public sealed class RegionRecordTests
 
     [Theory]
     [InlineData("AES256", null, "AES256")]
+    [InlineData("aws:kms", "arn:aws:kms:xx-west-1:000000000001:key/1", "aws:kms")]
     [InlineData(null, "alias/backups", "aws:kms")]
     public void KMS_key_implies_its_encryption(string? encryption, string? key, string expected)
     {
@@ -87,6 +90,18 @@ public sealed class RegionRecordTests
 
         Assert.Equal(authority.Pem.Trim(), record.S3Authorities?.Trim());
         Assert.Equal("aws:kms", record.S3Encryption);
+    }
+
+    [Fact]
+    public void Advice_for_a_missing_folder_has_its_full_path()
+    {
+        using var folder = new TemporaryDirectory();
+
+        var refusal = Assert.Throws<RefusalException>(() =>
+            RegionRecord.Parse("xx-west-1", "my store", null, "auto", null, folder.Path)
+        );
+
+        Assert.Equal($"mkdir -m 700 '{folder["my store"]}'", refusal.Remedy);
     }
 
     [Fact]

@@ -83,7 +83,67 @@ public sealed class TimedRepositoryTests
         Assert.Equal($"place has not answered the request to {request} for {seconds} s.", (await Assert.ThrowsAsync<IOException>(() => running)).Message);
     }
 
+    [Theory]
+    [InlineData("list")]
+    [InlineData("write")]
+    [InlineData("read")]
+    [InlineData("delete")]
+    [InlineData("batch")]
+    public async Task Request_that_never_returns_is_cancelled_and_left_behind(string request)
+    {
+        var clock = new TestClock();
+        using var stuck = new StuckRepository();
+        using (var repository = new TimedRepository(stuck, "place", clock))
+        {
+            var running = request switch
+            {
+                "list" => repository.ListAsync(withVersions: false, Cancel),
+                "write" => repository.PutAsync("a", Stream.Null, Cancel),
+                "read" => repository.GetAsync("a", null, Stream.Null, Cancel),
+                "delete" => repository.DeleteAsync("a", Cancel),
+                _ => repository.DeleteBatchAsync(["a", "b"], Cancel),
+            };
+            var token = await stuck.Called.Task.WaitAsync(Cancel);
+            clock.Advance(TimeSpan.FromMinutes(2));
+
+            await Assert.ThrowsAsync<IOException>(() => running);
+            Assert.True(token.IsCancellationRequested);
+        }
+
+        Assert.True(stuck.IsDisposed);
+    }
+
     private static Task HangAsync(CancellationToken cancel) => new TaskCompletionSource().Task.WaitAsync(cancel);
+
+    /// <summary>Ignores cancellation, as a mounted folder does when its server is gone.</summary>
+    private sealed class StuckRepository : IBackupRepository
+    {
+        public TaskCompletionSource<CancellationToken> Called { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public bool IsDisposed { get; private set; }
+
+        public Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel) =>
+            StickAsync<IReadOnlyList<StoredFile>>(cancel);
+
+        public Task PutAsync(string name, Stream content, CancellationToken cancel) => StickAsync<bool>(cancel);
+
+        public Task GetAsync(string name, string? version, Stream target, CancellationToken cancel) =>
+            StickAsync<bool>(cancel);
+
+        public Task DeleteAsync(string name, CancellationToken cancel) => StickAsync<bool>(cancel);
+
+        public Task<string[]> DeleteBatchAsync(string[] names, CancellationToken cancel) =>
+            StickAsync<string[]>(cancel);
+
+        public void Dispose() => IsDisposed = true;
+
+        private Task<T> StickAsync<T>(CancellationToken cancel)
+        {
+            Called.SetResult(cancel);
+            return new TaskCompletionSource<T>().Task;
+        }
+    }
 
     private sealed class SlowStream(TestClock clock) : MemoryStream
     {

@@ -1,5 +1,6 @@
 using Strongroom.Client;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk;
@@ -66,6 +67,7 @@ public sealed class ClusterRestoreRunTests : IAsyncDisposable
             (isTrial, !isTrial),
             (MergeFiles.OfCluster(_site.Layout, ClusterName).IsTrial, new HsmClusterFiles(_site.Layout, hsm.Deployed.Id).ReplacesLostSite)
         );
+        Assert.Equal(!isTrial, ClusterRestore.HasReplacedLostSite(_site.Layout));
         Assert.Equal("anchor", new ClusterFolder(_site.Layout, _site.Cluster.Id).ReadTrustAnchor());
         Assert.StartsWith($"{ClusterName} is restored into {hsm.Name}, which will serve on 127.0.0.1\n", _site.Printed, StringComparison.Ordinal);
         Assert.Equal((hasOwnKms, true, false), (_site.Says("No KMS was restored"), _site.Says(AcceptCommand), _site.Says("kms enable")));
@@ -282,6 +284,99 @@ public sealed class ClusterRestoreRunTests : IAsyncDisposable
         await RunAsync(InputOf(options with { Address = TestHsm.RandomLoopback() }, form: 3));
 
         Assert.Equal(areLost, new LostKmsServersFile(_site.Layout, _site.Cluster.Id).Exists);
+    }
+
+    [Fact]
+    public async Task Failed_load_of_a_drill_stays_a_trial_and_leaves_no_root_key()
+    {
+        AddHsm();
+        var downloads = DownloadFolder.OfRestore(_site.Layout);
+        _commands.Load = () =>
+        {
+            downloads.Create();
+            downloads.WriteRootKey([1]);
+            return false;
+        };
+
+        await Assert.ThrowsAsync<RefusalException>(() => RunAsync(InputOf(Plain with { WithoutRegionStore = true })));
+
+        Assert.True(MergeFiles.OfCluster(_site.Layout, ClusterName).IsTrial);
+        Assert.Null(downloads.FindRootKey());
+    }
+
+    [Fact]
+    public async Task Refusal_names_the_command_that_continues_when_the_HSM_stays_sealed()
+    {
+        AddHsm(HsmState.Sealed, "passphrase");
+        _commands.Source = SecretSource.Pipe;
+        _commands.Unseal = () => { };
+        var input = InputOf(Plain, root: "passphrase") with { OptionsToContinue = ["--zone", "a"] };
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => RunAsync(input));
+
+        var again = OwnCommand.Stored(_site.Layout.Root, "restore", ["--zone", "a"]);
+        Assert.Equal($"{OwnCommand.In(_site.Layout, "unseal")}\n{again}", refusal.Remedy);
+    }
+
+    [Fact]
+    public async Task Repeated_run_without_an_acceptance_is_not_refused_for_a_doubt_or_an_earlier_missing_part()
+    {
+        AddHsm(HsmState.Unaccepted);
+        var input = InputOf(Plain with { WithoutRegionStore = true, IsDoubtful = true });
+        var loaded = new LoadedBackup(BackupFingerprint.Of(BackupPath), false, true) { Missing = "no repository" };
+        var entry = new JournalEntry("restore", ClusterName, [], "step") { Backup = loaded, IsPaused = true };
+        new Journal(_site.Layout).Change("restore", ClusterName, _ => entry);
+
+        Assert.Empty(await RunAsync(input));
+
+        Assert.Equal("forget", Assert.Single(_commands.Calls));
+        Assert.True(MergeFiles.OfCluster(_site.Layout, ClusterName).IsTrial);
+        Assert.True(_site.Says(AcceptCommand));
+    }
+
+    [Fact]
+    public async Task Waiting_KMS_is_installed_when_its_cluster_already_serves()
+    {
+        AddHsm(HsmState.Active);
+        var address = TestHsm.RandomLoopback();
+        Assert.True(new KmsInBackups(_site.Layout).TryReserve(_site.Cluster));
+        Directory.CreateDirectory(Path.Combine(_site.Layout.RestoredKms.Root, "kms"));
+
+        Assert.Empty(await RunAsync(InputOf(Plain with { Address = address }, form: 3)));
+
+        Assert.Equal(address, new EndpointFiles(_site.Layout).Read()!.Listens.Address);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Repeated_acceptance_withdraws_a_lost_KMS_server_only_when_admins_are_named(bool areNamed)
+    {
+        var hsm = AddHsm(HsmState.Active);
+        new EndpointSetup(_site.Layout, TimeProvider.System).Run(TestHsm.RandomLoopback(), plainHttp: true);
+        AddKms(_site.Layout);
+        hsm.Report = hsm.Report with
+        {
+            Module = new()
+            {
+                KmsLagSeconds = new() { ["kms-lost"] = 0 },
+                Approvals = new(2, 2, false, []),
+            },
+        };
+        hsm.On<ChangeKmsServerRequest, ChangeKmsServerReply>(_ => new(2));
+        new LostKmsServersFile(_site.Layout, _site.Cluster.Id).Write(["kms-lost"]);
+        new Journal(_site.Layout).Change("restore", ClusterName, _ => new("restore", ClusterName, [], "accept"));
+        var options = Plain with { IsAcceptedNext = areNamed };
+        var input = InputOf(options) with { AskAdmins = () => [new("anna", default, default)] };
+        var steps = new ClusterRestore(_site.Layout, input, _commands, _site.Folder, _site.Time).Procedure.Steps;
+        var acceptance = steps.Single(step => step.Id == ClusterRestore.AcceptanceStepId);
+
+        await acceptance.Run(BackupSite.Cancel);
+
+        Assert.Equal(areNamed, _site.Says("the lost KMS server kms-lost may no longer use keys"));
+        Assert.Equal(!areNamed, _site.Says("Withdraw each one that is lost"));
+        Assert.NotNull(Unfinished); // The procedure ends the entry after its last step.
+        Assert.False(acceptance.NeedsLock);
     }
 
     private ScriptedHsmSocket AddHsm(HsmState state = HsmState.Blank, string root = "file")

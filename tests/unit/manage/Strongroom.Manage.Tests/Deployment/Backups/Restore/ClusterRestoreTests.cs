@@ -169,6 +169,32 @@ public sealed class ClusterRestoreTests : IDisposable
         Assert.False(lostServers.Exists);
     }
 
+    [Theory]
+    [InlineData("--zone", false, false, "--zone 1 (earlier: a)")]
+    [InlineData("--zone", true, true, "--zone 1 (earlier: a)")]
+    [InlineData("--zone", true, false, null)]
+    [InlineData("--fips-certificate", false, false, "already exists without this FIPS provider")]
+    public async Task Options_must_fit_an_earlier_HSM(string name, bool isLoaded, bool isOpen, string? cause)
+    {
+        Deploy(hasEtcd: false, hasHsm: true);
+        var folder = Directory.CreateDirectory(_site.Layout.Hsm(DeploymentFile.Read(_site.Layout).Hsms[0].Id)).FullName;
+        await File.WriteAllTextAsync(Path.Combine(folder, isLoaded ? "cluster.sealed" : "hsm.log"), "", Cancel);
+        if (isOpen)
+        {
+            new Journal(_site.Layout).Change("restore", Cluster, _ => new JournalEntry("restore", Cluster, [], ""));
+        }
+
+        var file = _site.Regions.FileOf(_site.Keep(Entry('a')));
+        var hsm = new NewHsm(null, "a", _site.Layout.Ceremony) { Given = [(name, "1")], Options = [name, "1"] };
+        var input = new RestoreInput(file, BackupFile.Read(file), hsm, Plain);
+        var check = new ClusterRestore(_site.Layout, input, commands: null!, _site, _site.Clock).Procedure.Steps[0];
+
+        var failure = await Record.ExceptionAsync(() => check.Run(Cancel));
+
+        Assert.Equal(cause is null ? null : typeof(RefusalException), failure?.GetType());
+        Assert.Contains(cause ?? "", failure?.Message ?? "", StringComparison.Ordinal);
+    }
+
     private static async Task<bool> RunsAsync(Procedure procedure, string id) => !await procedure.Steps.Single(step => step.Id == id).IsDone!(Cancel);
 
     private void Deploy(bool hasEtcd, bool hasHsm) =>

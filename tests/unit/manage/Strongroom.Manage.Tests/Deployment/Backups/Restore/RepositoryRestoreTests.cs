@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Http;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Backups.Uploads;
@@ -397,6 +398,131 @@ public sealed class RepositoryRestoreTests : IDisposable
         Assert.StartsWith($"Skipped {IdOf('d')}: its content has changed.", _site.Output, StringComparison.Ordinal);
         Assert.Contains($"The plan: restore {Cluster} from {IdOf('c')}", _site.Output, StringComparison.Ordinal);
         Assert.EndsWith($"add --backup {IdOf('a')}.", _site.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, false, false)]
+    [InlineData(true, false, true)]
+    [InlineData(false, true, true)]
+    public async Task Plan_is_left_out_only_when_a_finished_restore_repeats(bool isOpen, bool isDryRun, bool isShown)
+    {
+        _site.Put(Entry('a'));
+        AddJoinedHsm();
+        if (isOpen)
+        {
+            var drill = new JournalEntry("restore", Cluster, ["--without-region-store"], "");
+            new Journal(_site.Layout).Change("restore", Cluster, _ => drill);
+        }
+
+        var key = _site.Regions.KeyFile(Region);
+        var restore = new RepositoryRestore(_site.Layout, _site.Settings, key, _options, _site, _site.Clock);
+        await restore.RunAsync(isDryRun ? null : new RepositoryRestore.Restore(Load), Cancel);
+
+        Assert.Equal(isShown, _site.Output.Contains("The plan", StringComparison.Ordinal));
+        Assert.Equal(isDryRun, _site.Output.Contains("For a drill, add --drill.", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Dry_run_keeps_the_files_of_a_running_restore()
+    {
+        _site.Put(Entry('a'));
+        var downloads = DownloadFolder.OfRestore(_site.Layout);
+        downloads.Create();
+        var rootKey = downloads.WriteRootKey([1]);
+        var restore = new RepositoryRestore(_site.Layout, _site.Settings, null, _options, _site, _site.Clock);
+
+        await restore.RunAsync(null, Cancel);
+
+        Assert.Equal(rootKey, RepositoryRestore.FindLeftRootKey(_site.Layout));
+    }
+
+    [Theory]
+    [InlineData('a', false, "a")]
+    [InlineData('z', true, "b")]
+    public async Task Accepted_backup_is_kept_only_while_the_repository_has_it(char id, bool isJoined, string expected)
+    {
+        _site.Put(Entry('a', 2));
+        _site.Put(Entry('b', 1));
+        if (isJoined)
+        {
+            AddJoinedHsm();
+        }
+
+        var loaded = new LoadedBackup("", false, false) { Id = IdOf(id), AcceptedId = IdOf(id) };
+        var entry = new JournalEntry("restore", Cluster, [], "") { Backup = loaded };
+        new Journal(_site.Layout).Change("restore", Cluster, _ => entry);
+
+        await RunAsync();
+
+        Assert.Equal(expected, Letters(_tried));
+    }
+
+    [Fact]
+    public async Task Whole_version_is_restored_when_the_older_and_the_newer_version_are_damaged()
+    {
+        var whole = ContentOf(_site.Put(Entry('a')));
+        _site.FlipBit('a');
+        var bucket = BucketServer.CopyOf(_site.Settings);
+        var listing = string.Concat(Of(".json", 3), Of(".backup", 3), Of(".backup", 2), Of(".backup", 1));
+        await using var server = await BucketServer.StartAsync(http =>
+        {
+            if (http.Request.Query.ContainsKey("versions"))
+            {
+                var page = $"<ListVersionsResult>{listing}</ListVersionsResult>";
+                return http.Response.WriteAsync(page, http.RequestAborted);
+            }
+
+            return http.Request.Query["versionId"] == "2"
+                ? http.Response.Body.WriteAsync(whole, http.RequestAborted).AsTask()
+                : bucket.AnswerAsync(http);
+        });
+        var key = _site.Regions.KeyFile(Region);
+        var restore = new RepositoryRestore(_site.Layout, server.Settings, key, _options, _site, _site.Clock);
+
+        await restore.RunAsync(null, Cancel);
+        await restore.RunAsync(Load, Cancel);
+
+        Assert.Equal("a", Letters(_tried));
+
+        string Of(string ending, int version) =>
+            $"""
+            <Version>
+              <Key>p/{IdOf('a')}{ending}</Key><VersionId>{version}</VersionId><Size>{whole.Length}</Size>
+              <IsLatest>{(version == 3 ? "true" : "false")}</IsLatest>
+              <LastModified>2030-01-0{version}T00:00:00Z</LastModified>
+            </Version>
+            """;
+    }
+
+    [Fact]
+    public async Task Unread_manifest_stops_a_restore_unless_another_listed_backup_is_named()
+    {
+        _site.Put(Entry('a', 2));
+        _site.Put(Entry('b', 1));
+        var bucket = BucketServer.CopyOf(_site.Settings);
+        bucket.Withheld = $"p/{IdOf('b')}.json";
+        await using var server = await BucketServer.StartAsync(bucket.AnswerAsync);
+
+        await PlanAsync('a');
+        foreach (var letter in "bz")
+        {
+            var refusal = await Assert.ThrowsAsync<RefusalException>(() => PlanAsync(letter));
+            Assert.StartsWith($"{IdOf('b')} may be the newest backup", refusal.Message, StringComparison.Ordinal);
+        }
+
+        Task PlanAsync(char named) =>
+            new RepositoryRestore(_site.Layout, server.Settings, null, _options, _site, _site.Clock)
+            {
+                Backup = IdOf(named),
+            }.RunAsync(null, Cancel);
+    }
+
+    private void AddJoinedHsm()
+    {
+        var hsm = new HsmRecord(OtherMaker, Cluster, "127.0.0.2", "file", "a");
+        DeploymentFile.Change(_site.Layout, record => record with { Clusters = [Owner.ToDeployed()], Hsms = [hsm] });
+        var folder = Directory.CreateDirectory(_site.Layout.Hsm(hsm.Id)).FullName;
+        File.WriteAllText(Path.Combine(folder, "cluster.sealed"), "");
     }
 
     private async Task RunAsync(string? backup = null, string? cluster = null)

@@ -9,6 +9,7 @@ using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
 using static Strongroom.Manage.Tests.Deployment.Backups.BackupSite;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups.Restore;
@@ -48,6 +49,7 @@ public sealed class RestoreChecksTests : IDisposable
     [InlineData("same", true, HsmRunState.Unaccepted, null)]
     [InlineData("same", false, HsmRunState.Active, null)]
     [InlineData("same", true, HsmRunState.Active, "restored into a new HSM")]
+    [InlineData("same", false, HsmRunState.Initialized, "restored into a new HSM")]
     [InlineData("other", false, HsmRunState.Unaccepted, "another backup")]
     [InlineData("other", true, HsmRunState.Unaccepted, "restored into a new HSM")]
     [InlineData(null, false, HsmRunState.Unaccepted, "waits for an admin")]
@@ -68,6 +70,8 @@ public sealed class RestoreChecksTests : IDisposable
         Assert.Equal("passphrase", ChecksOf(fetched).ChooseRootOfTrust(null));
         Assert.Equal("file", ChecksOf(fetched, root: "file").ChooseRootOfTrust(null));
         Assert.Equal("file", ChecksOf(Plain).ChooseRootOfTrust(Existing));
+        Assert.Equal("tpm2", ChecksOf(fetched).ChooseRootOfTrust(Existing with { RootOfTrust = "tpm2" }));
+        Assert.Equal("file", ChecksOf(fetched, root: "passphrase").ChooseRootOfTrust(Existing));
         AssertRefusal("is stronger", () => ChecksOf(fetched).ChooseRootOfTrust(Existing));
     }
 
@@ -208,6 +212,51 @@ public sealed class RestoreChecksTests : IDisposable
         DeploymentFile.Change(_site.Layout, record => record with { Clusters = [cluster] });
 
         AssertRefusal(null, () => ChecksOf(Plain with { Machine = "b" }).RequireRoom([]));
+    }
+
+    [Fact]
+    public void Etcd_of_another_cluster_does_not_replace_the_address()
+    {
+        var other = new DeployedCluster(OtherCluster, "FIPS", Now) { Member = new("b", "127.0.0.1", OtherCluster) };
+        DeploymentFile.Change(_site.Layout, record => record with { Clusters = [Owner.ToDeployed(), other] });
+
+        AssertRefusal("need an address", () => ChecksOf(Plain with { Machine = "b" }).RequireRoom([]));
+    }
+
+    [Fact]
+    public void Backup_without_a_KMS_needs_no_room_for_one_and_its_trial_stays_a_trial()
+    {
+        _site.Keep(Entry('a'), "passphrase");
+        Directory.CreateDirectory(Path.Combine(_site.Layout.Root, "endpoint"));
+        AssertRefusal(null, () => ChecksOf(Plain).RequireRoom([]));
+
+        var folder = Directory.CreateDirectory(_site.Layout.Hsm(Existing.Id)).FullName;
+        File.WriteAllText(Path.Combine(folder, "cluster.sealed"), "");
+        var trial = new JournalEntry("restore", Cluster, [], "") { Backup = new("", true, false) };
+
+        AssertRefusal("Without --without-kms", () => ChecksOf(Plain, trial).RequireRoom([Existing]));
+        AssertRefusal(null, () => ChecksOf(Plain with { WithoutRegionStore = true }, trial).RequireRoom([Existing]));
+    }
+
+    [Fact]
+    public void Refusals_name_the_command_that_continues()
+    {
+        var other = new JournalEntry("restore", Cluster, ["--zone", "b"], "") { Backup = new("other", false, false) };
+        var fetched = ChecksOf(Plain with { AtLeast = new(0, 0) });
+
+        Assert.Equal(OwnCommand.Stored(_site.Layout.Root, "restore", ["--zone", "b"]), RemedyAfter(other));
+        Assert.Equal(OwnCommand.In(_site.Layout, "store accept", "--cluster", Cluster), RemedyAfter(null));
+        Assert.Equal(
+            $"Restore it into an empty --dir, with --backup {IdOf('a')}.",
+            Assert.Throws<RefusalException>(() => fetched.ChooseRootOfTrust(Existing)).Remedy
+        );
+
+        string? RemedyAfter(JournalEntry? earlier)
+        {
+            var checks = ChecksOf(Plain, earlier);
+            const HsmRunState State = HsmRunState.Unaccepted;
+            return Assert.Throws<RefusalException>(() => checks.RequireSameRestore(Existing, State)).Remedy;
+        }
     }
 
     private static void AssertRefusal(string? cause, Action check)

@@ -36,6 +36,22 @@ public sealed class S3ConnectionTests
         Assert.Equal(["PUT /bucket/a id xx-east-2", "GET /bucket/b id xx-east-2"], requests);
     }
 
+    // This test sends no request.
+    [Fact]
+    public void Client_without_an_endpoint_is_for_the_region_of_the_settings()
+    {
+        var settings = new RegionRecord(RegionRecord.FormatWithKey, "s3://bucket/p")
+        {
+            S3Region = "eu-west-3",
+            S3AccessKey = "id",
+            S3Secret = "secret",
+        };
+
+        using var connection = new S3Connection(settings);
+
+        Assert.Equal("eu-west-3", connection.Client.Config.RegionEndpoint.SystemName);
+    }
+
     [Fact]
     public async Task Server_is_trusted_with_a_certificate_from_the_CA_in_the_settings()
     {
