@@ -83,8 +83,12 @@ public sealed class XksSetupTests
             Said = clock.Now,
         };
         Assert.False(XksSetup.IsOn(site.Layout));
+        var lent = new LentFiles(site.Layout);
+        lent.Begin(() => []);
 
         Assert.Equal(expected, await setup.ServeAsync(options, () => "first"u8.ToArray(), cancel));
+        var sources = Directory.GetFiles(lent.Folder, "*.source").Select(File.ReadAllText).Select(Path.GetFileName);
+        Assert.Equal("ca.crt proxy.crt proxy.key", string.Join(' ', sources.Order(StringComparer.Ordinal)));
         using var running = new TcpListener(IPEndPoint.Parse(options.Listen));
         running.Start();
         var relative = options with

@@ -1,7 +1,9 @@
+using System.Net;
 using System.Text;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.XksServing;
 using Strongroom.Deployment.Upgrades;
 using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Disk;
@@ -173,6 +175,25 @@ public sealed class EarlierFilesTests : EmptyDeployment
         Seal("endpoint/identities.sealed", "other", IdentitiesOf("111122223333"));
 
         Assert.Throws<IdentityException>(() => new EarlierFiles(Layout).Read());
+    }
+
+    [Fact]
+    public void Stores_of_the_XKS_proxy_survive_a_change_of_its_settings()
+    {
+        Seal(
+            "xks/xks.sealed",
+            "xks",
+            """
+            {"Format":1,"Cluster":"c","Listens":"127.0.0.1:443","Certificate":"c","CertificateKey":"k","User":"u",
+            "Password":"p","Stores":[{"Path":"/shop","Credentials":[],"Keys":["key"],"Principals":[]}]}
+            """
+        );
+        new EndpointFiles(Layout).CreateFolder();
+
+        new XksSetup(Layout, TimeProvider.System).Move(IPAddress.Loopback, IPAddress.IPv6Loopback);
+
+        var (proxy, stores) = new XksStores(Layout, TimeProvider.System).Read();
+        Assert.Equal(("[::1]:443", "/shop"), (proxy.Listens, Assert.Single(stores).Path));
     }
 
     private static string IdentitiesOf(string account) => $$"""{"format":1,"accounts":["{{account}}"],"users":[]}""";

@@ -3,6 +3,8 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups.Catalog;
 
@@ -124,6 +126,44 @@ public sealed class ApiFileTests : IAsyncDisposable
         _api.FollowSettings();
 
         Assert.Equal((false, true), (_api.Current.Clusters[0].HasQuorum, _api.Current.Clusters[1].HasQuorum));
+    }
+
+    [Fact]
+    public void Change_that_cannot_be_written_is_not_shown()
+    {
+        var before = _api.Current;
+        File.Delete(_site.Layout.ApiFile);
+        Directory.CreateDirectory(_site.Layout.ApiFile);
+
+        Assert.NotNull(Record.Exception(() => _api.Change(record => record with { Clusters = [] })));
+
+        Assert.Same(before, _api.Current);
+    }
+
+    [Fact]
+    public void Choice_is_combined_later_when_other_machines_cannot_share_theirs_yet()
+    {
+        _hsm.Refuse(Function.ReadSharedRecords, Ckr.FunctionNotSupported, "an earlier release");
+        _site.AddRemote();
+
+        Retain(30);
+
+        Assert.Equal(30, Saved.RetentionDays);
+        Assert.Null(Saved.Sharing);
+    }
+
+    [Fact]
+    public void Owner_is_shared_only_after_another_machine_has_joined()
+    {
+        _api.Change(record => record.With(Deployed with { IsAdopted = false }));
+        Retain(30);
+        Assert.Empty(_api.FollowSettings());
+
+        _site.AddRemote();
+        Assert.Equal(Cluster, Assert.Single(_api.FollowSettings()));
+
+        _api.ChangeSettings(Cluster, record => record);
+        Assert.Empty(_api.FollowSettings());
     }
 
     private void Retain(int days) => _api.ChangeSettings(Cluster, record => record.With(record.Clusters[0] with { RetentionDays = days }));

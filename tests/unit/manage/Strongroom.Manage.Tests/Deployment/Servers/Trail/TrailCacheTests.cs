@@ -47,4 +47,17 @@ public sealed class TrailCacheTests : WrittenTrail
 
         Assert.Equal(Calls, TrailSearch.All.Read((await ListAsync("b")).Logs[1]).Count());
     }
+
+    [Fact]
+    public async Task Cache_has_neither_the_own_log_nor_audit_logs()
+    {
+        await WriteAsync();
+        await Repository.AddFolderAsync(["hsm-a"], isListed: false, CancellationToken.None);
+
+        var listing = await ListAsync("a");
+        listing.Trim(maxBytes: 1);
+
+        Assert.Equal(Own, Assert.Single(listing.Logs).Folder);
+        Assert.False(Directory.Exists(Folder["a/other-logs"]));
+    }
 }

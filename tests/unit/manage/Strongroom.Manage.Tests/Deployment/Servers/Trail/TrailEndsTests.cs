@@ -1,6 +1,7 @@
 using System.Text;
 using Strongroom.Audit;
 using Strongroom.Aws.Logging;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Trail.Archiving;
@@ -201,6 +202,11 @@ public sealed class TrailEndsTests : WrittenTrail
         Assert.Single(LeftAfter(60).FindGaps(end.AddSeconds(60)));
         Assert.Empty(LeftAfter(60).FindGaps(end.AddSeconds(61)));
 
+        // Without an anchor, the log's last signature names the HSM whose departure counts.
+        var unrelated = new WireFormerHsm("hsm-z", (ulong)AuditTime.ToMicroseconds(Clock.Now));
+        WireFormerHsm[] departures = [.. LeftAfter(60).Departures, unrelated];
+        Assert.Equal(end.AddSeconds(60), GapOf(new(other, [], []) { Departures = departures }).Until);
+
         TrailEnds LeftAfter(int seconds) => new(other, [left], []) { Departures = [new("hsm-a", (ulong)AuditTime.ToMicroseconds(end.AddSeconds(seconds)))] };
 
         static LogGap GapOf(TrailEnds ends) => Assert.Single(ends.FindGaps(default));
@@ -233,5 +239,32 @@ public sealed class TrailEndsTests : WrittenTrail
         var gap = Assert.Single(new TrailEnds(listing, [], []).FindGaps(default));
 
         Assert.Equal((Id, GapCause.UnknownEnd, Clock.Now), (gap.Log, gap.Cause, gap.Until));
+
+        var member = new WireTrailAnchor(restored.Id, "c", "hsm-c", true, 1, 0, new byte[32]);
+        var ofThirdMachine = new TrailEnds(await ListAsync("b"), [member], []);
+        Assert.Equal(Clock.Now, Assert.Single(ofThirdMachine.FindGaps(default)).Until);
+    }
+
+    [Fact]
+    public async Task End_of_a_former_log_is_unreachable_while_the_repository_cannot_be_opened()
+    {
+        await WriteAsync();
+        await ListAsync("b");
+        var signed = (ulong)Head.Time.ToUnixTimeSeconds();
+        var reached = new WireTrailAnchor(Id, "a", "hsm-a", true, Head.Sequence, signed, Head.Chain.ToArray());
+        var former = reached with { IsMember = false, Sequence = reached.Sequence + 1 };
+        var folders = new TrailFolders(new Layout(Folder["b"]));
+        Exception[] failures = [new RefusalException("No access."), new UnauthorizedAccessException("No access.")];
+
+        foreach (var failure in failures)
+        {
+            var listing = await TrailListing.FetchAsync(folders, () => throw failure, null, CancellationToken.None);
+
+            var gap = Assert.Single(new TrailEnds(listing, [former], []).FindGaps(default));
+            Assert.Equal("No access", listing.Outage);
+            Assert.Equal(GapCause.Unreachable, gap.Cause);
+            Assert.EndsWith("are missing: No access.", gap.Text, StringComparison.Ordinal);
+            Assert.Empty(new TrailEnds(listing, [reached], []).FindGaps(default));
+        }
     }
 }

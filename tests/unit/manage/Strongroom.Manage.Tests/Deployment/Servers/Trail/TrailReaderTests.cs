@@ -202,8 +202,10 @@ public sealed class TrailReaderTests : WrittenTrail
         foreach (var (days, cause) in new[] { (3, GapCause.Expired), (4, GapCause.Deleted) })
         {
             kms.Write(new(1, TestHsm.Cluster, "kms-b") { TrailDays = days });
-            var gaps = (await FetchAsync("b", Id)).GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue);
-            Assert.Contains(gaps, gap => gap.Cause == cause);
+            var logs = await FetchAsync("b", Id);
+            Assert.Contains(logs.GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue), gap => gap.Cause == cause);
+            var ofAlias = new KeySelection("alias/a").GapsInHistory(logs);
+            Assert.Equal(cause == GapCause.Deleted, ofAlias.Any(gap => gap.Cause == cause));
         }
     }
 
@@ -220,6 +222,37 @@ public sealed class TrailReaderTests : WrittenTrail
         var gap = Assert.Single(gaps, found => found.Text.StartsWith("Calls may be", StringComparison.Ordinal));
         Assert.Equal(GapCause.Unreachable, gap.Cause);
         Assert.Contains("are not copied yet", gap.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Verification_accepts_missing_calls_only_when_they_have_expired_or_are_before_its_period()
+    {
+        await WriteAsync();
+        Harm(Stored, "delete *-01.0001.*");
+        Harm(Stored, "delete *-01.0002.jsonl*");
+        var layout = new Layout(Folder["b"]);
+        var root = Path.Combine(Directory.CreateDirectory(layout.Ceremony).FullName, "owner-root.crt");
+        await File.WriteAllTextAsync(root, Signer.ExportCertificatePem(), CancellationToken.None);
+        var logs = await FetchAsync("b", Id);
+
+        Assert.NotNull(FindBreak(DateTimeOffset.MinValue, hours: 1000));
+        Assert.Null(FindBreak(DateTimeOffset.MinValue, hours: 77));
+        Assert.Null(FindBreak(Clock.Start.AddDays(2), hours: 1000));
+
+        string? FindBreak(DateTimeOffset since, int hours) =>
+            logs.Verify(logs.Logs[1], since, Clock.Now, TimeSpan.FromHours(hours)).Break;
+    }
+
+    [Fact]
+    public async Task Damaged_part_can_hide_a_change_of_an_alias()
+    {
+        await WriteAsync();
+        Harm(Own, "thin");
+        Harm(Stored, "damage *-02.0001.jsonl.gz*");
+        var logs = await FetchAsync("a", Id);
+
+        Assert.NotEqual(Calls, logs.Read(TrailSearch.All).Count());
+        Assert.Contains(new KeySelection("alias/a").GapsInHistory(logs), gap => gap.Cause == GapCause.Damaged);
     }
 
     private Task<DeploymentLogs> FetchAsync(string machine, string anchored)

@@ -7,6 +7,7 @@ using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.VaultServing;
 
@@ -171,6 +172,10 @@ public sealed class VaultSetupTests : IAsyncDisposable
             ["a m3 second False", "b m1 first True", "b m2 first True"],
             Describe(secret => $"{secret.Id} {secret.Machine} {secret.Ciphertext} {secret.Separated is not null}")
         );
+
+        Setup.RenameSecret("kv", "b", "m1", "kv", "c");
+        var renamedAgain = Describe(secret => $"{secret.Id} {secret.Separated is not null}");
+        Assert.Equal(["a False", "c True", "c True"], renamedAgain);
     }
 
     [Fact]
@@ -300,6 +305,83 @@ public sealed class VaultSetupTests : IAsyncDisposable
         Setup.AddSecret("kv", "a", $"{Guid.Empty}");
 
         Assert.Equal("key", Assert.Single(Setup.Read().Secrets).Key);
+    }
+
+    [Fact]
+    public async Task Serve_names_development_mode_as_the_reason_for_plain_HTTP()
+    {
+        _machine.AddEndpoint(plainHttp: true);
+        Assert.Contains("(--plain-http)", await FindReasonAsync(), StringComparison.Ordinal);
+
+        DevelopmentRecord.Default.Write(_machine.Layout);
+        Assert.StartsWith("Development mode", await FindReasonAsync(), StringComparison.Ordinal);
+
+        async Task<string> FindReasonAsync() =>
+            (await Assert.ThrowsAsync<RefusalException>(() => Setup.ServeAsync(18200, Cancel))).Message;
+    }
+
+    [Fact]
+    public void Change_advises_vault_enable_without_an_endpoint_and_when_only_KMIP_is_served()
+    {
+        var advice = $"vault enable --dir {_machine.Layout.Root}";
+        Assert.EndsWith(advice, FindAdvice(), StringComparison.Ordinal);
+
+        _machine.AddEndpoint();
+        var kmip = new ServiceSettings(ServiceSettings.Kmip, _machine.Files.Records.Machine, 5696);
+        _machine.Files.Records.Change(all => all.With(ServiceSettings.Kind, kmip));
+        Assert.EndsWith(advice, FindAdvice(), StringComparison.Ordinal);
+
+        string? FindAdvice() => Assert.Throws<RefusalException>(() => Setup.CreateToken("user", "a")).Remedy;
+    }
+
+    [Fact]
+    public async Task Rename_keeps_unused_secrets_at_other_paths_and_names_a_missing_one()
+    {
+        await EnableAsync();
+        Put("a", null, "m1");
+        Put("unused", null, "m1");
+
+        Setup.RenameSecret("kv", "a", null, "kv", "b");
+
+        Assert.Equal(["b", "unused"], Describe(secret => secret.Id));
+        var refusal = Assert.Throws<RefusalException>(() => Setup.RenameSecret("kv", "a", null, "new", "c"));
+        Assert.Equal("There is no secret kv/a.", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Each_replaced_data_key_is_retired_at_its_own_path()
+    {
+        await EnableAsync();
+        foreach (var ciphertext in new[] { "first", "second" })
+        {
+            var unread = new VaultSecret("kv", "a", "key", ciphertext, _clock.Now, _machine.Files.Records.Machine);
+            _machine.Files.Records.Change(all => all.With(VaultSecret.Kind, unread with { IsUnread = true }));
+            Setup.AddSecret("kv", "a", "new");
+        }
+
+        var secrets = Describe(secret => $"{secret.Mount} {secret.Ciphertext}");
+        Assert.Equal(["kv ", "retired first", "retired second"], secrets);
+    }
+
+    [Fact]
+    public async Task TryGenerateKey_asks_again_after_a_transient_failure()
+    {
+        await EnableAsync();
+        Setup.AddSecret("kv", "a", "key");
+        var calls = 0;
+        await using var server = await ScriptedServer.StartAsync(http =>
+        {
+            http.Response.StatusCode = Interlocked.Increment(ref calls) == 1 ? 503 : 200;
+            return http.Response.WriteAsync("""{"CiphertextBlob":"generated"}""", http.RequestAborted);
+        });
+        var access = new KmsAccess(server.Url, "xx-other-1", "id", "secret", null, null);
+        var clock = new TestClock();
+
+        var generating = new VaultSetup(_machine.Layout, clock).TryGenerateKeyAsync("kv/a", () => access, Cancel);
+        clock.Advance(await clock.NextWaitAsync());
+
+        Assert.Null(await generating);
+        Assert.Equal("generated", Assert.Single(Setup.Read().Secrets).Ciphertext);
     }
 
     private async Task EnableAsync()

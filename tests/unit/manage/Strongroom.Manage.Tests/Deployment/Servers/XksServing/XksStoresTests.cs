@@ -97,5 +97,29 @@ public sealed class XksStoresTests : IDisposable
         Assert.Throws<RefusalException>(() => _stores.AddCredential(Second));
     }
 
+    [Fact]
+    public void Store_of_another_machine_gets_a_dated_credential_with_a_new_secret()
+    {
+        Enable();
+        var path = XksStores.PathOf("Team-1_a");
+        var own = _stores.Add(path, ["Key-1_a.b"], []);
+        _stores.Remove(path);
+        new EndpointFiles(_layout).Records.Change(all => all.With(XksStore.Kind, own with { Machine = "other" }));
+
+        var added = _stores.AddCredential(path);
+
+        Assert.Equal([own.Credentials[0], added], Assert.Single(_stores.Read().Stores).Credentials);
+        Assert.NotEqual(own.Credentials[0].Secret, added.Secret);
+        Assert.Equal(new TestClock().Now, added.Created);
+    }
+
+    [Fact]
+    public void Remove_advises_xks_enable_without_a_proxy()
+    {
+        var refusal = Assert.Throws<RefusalException>(() => _stores.Remove(First));
+
+        Assert.EndsWith($"xks enable --help --dir {_layout.Root}", refusal.Remedy, StringComparison.Ordinal);
+    }
+
     private void Enable() => XksSetup.FileOf(_layout).Change(_ => new XksRecord(XksRecord.CurrentFormat, "c", "[::1]:1", "c", "k", "u", "p"));
 }

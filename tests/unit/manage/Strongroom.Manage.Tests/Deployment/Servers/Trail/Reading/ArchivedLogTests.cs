@@ -86,6 +86,7 @@ public sealed class ArchivedLogTests : IDisposable
     [InlineData(false, $"{Second}.jsonl.gz", $"{First}.jsonl.gz {First}.marks {Second}.jsonl.gz {Second}.marks")]
     [InlineData(true, "", "")]
     [InlineData(true, $"{First}.marks", $"{First}.marks")]
+    [InlineData(true, $"{First}.jsonl.gz", $"{First}.jsonl.gz {First}.marks")]
     public async Task Copy_gets_the_fullest_form_of_each_needed_part_and_follows_the_growing_one(bool isCache, string present, string finished)
     {
         await FinishAsync("hsm-a.crt", $"{First}.jsonl.gz", $"{First}.changes.gz", $"{First}.marks", $"{Second}.changes.gz", $"{Second}.marks");
@@ -104,6 +105,43 @@ public sealed class ArchivedLogTests : IDisposable
 
         string[] contents = [.. finished.Split(' ', StringSplitOptions.RemoveEmptyEntries), "onetwo", "mark", "hsm-a.crt"];
         Assert.Equal(contents, Directory.GetFiles(Copy).Order(StringComparer.Ordinal).Select(file => File.ReadAllText(file)));
+    }
+
+    [Fact]
+    public async Task Copy_gets_no_marks_until_all_lines_have_arrived()
+    {
+        await FinishAsync($"{First}.jsonl.gz", $"{First}.marks", $"{Second}.jsonl.gz", $"{Second}.marks");
+        var stored = Directory.GetFiles(_folder[$"store/logs/cluster/{Source}"], $"{Second}.jsonl.gz*").Single();
+        await File.WriteAllBytesAsync(stored, new byte[50], Cancel);
+
+        var fetcher = new LogFetcher(_store, _folder["copies"]);
+        await Assert.ThrowsAsync<IOException>(() => fetcher.FetchAsync(Source, Cancel));
+
+        Assert.Empty(Directory.GetFiles(Copy, "*.marks"));
+    }
+
+    [Fact]
+    public async Task Copy_begins_again_when_a_part_is_finished_during_the_listing()
+    {
+        var bucket = new TestBucket();
+        var isArmed = false;
+        await using var server = await BucketServer.StartAsync(async http =>
+        {
+            if (isArmed && $"{http.Request.Query["prefix"]}".Contains(Third, StringComparison.Ordinal))
+            {
+                isArmed = false;
+                await FinishAsync($"{Third}.jsonl.gz");
+            }
+
+            await bucket.AnswerAsync(http);
+        });
+        _store = new(server.Settings, new byte[32], "cluster");
+        await GrowAsync($"{Third}.jsonl", 0, "one");
+        isArmed = true;
+
+        await new LogFetcher(_store, _folder["copies"]).FetchAsync(Source, Cancel);
+
+        Assert.Equal($"{Third}.jsonl.gz", Path.GetFileName(Assert.Single(Directory.GetFiles(Copy))));
     }
 
     private static string Read(ArchivedLog log, string name)

@@ -140,6 +140,30 @@ public sealed class AuditArchiveRelayTests : IDisposable
         }
     }
 
+    [Fact]
+    public void Copy_that_arrives_after_a_listing_can_be_read()
+    {
+        Read(0, 0, 1);
+        _archive.Segments.Add(new("hsm-a", 1, (to, _, stop) => to.WriteAsync("third"u8.ToArray(), stop).AsTask()));
+
+        Assert.Equal("third", Encoding.UTF8.GetString(Read(2, 0, 5)));
+    }
+
+    [Fact]
+    public async Task Failed_listing_has_the_cause_of_a_refusal_or_of_a_broken_connection()
+    {
+        foreach (var failure in new Exception[] { new RefusalException("refused"), new IOException("broken") })
+        {
+            var answers = new ControlAnswers();
+            AuditArchiveRelay.AddTo(answers, (_, _) => Task.FromException<AuditArchive>(failure));
+            var control = new ControlPlaneClient(new Layout(_folder.Path), answers);
+
+            var relayed = await AuditArchiveRelay.AskAsync(control, "cluster", Cancel);
+
+            Assert.Equal(failure.Message, relayed.Unreachable);
+        }
+    }
+
     private byte[] Read(int index, int offset, int length) =>
         _control.Ask(ControlRequests.ReadAuditCopy, new AuditCopyRange("cluster", new("hsm-a", 1, index), offset, length));
 

@@ -3,7 +3,10 @@ using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Strongroom.Audit;
 using Strongroom.Aws.Logging;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Servers.Trail.Reading;
@@ -40,6 +43,7 @@ public sealed class DeploymentLogsTests : IAsyncDisposable
         var gap = Assert.Single(logs.GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, Retention));
         Assert.Equal(("trail-b", GapCause.Lost, left), (gap.Log, gap.Cause, gap.Until));
         Assert.Null(logs.Unanchored);
+        Assert.Equal(gap, Assert.Single(new KeySelection("alias/a").GapsInHistory(logs)));
         Assert.Empty(logs.GapsIn(left.AddSeconds(1), DateTimeOffset.MaxValue, Retention));
     }
 
@@ -143,6 +147,93 @@ public sealed class DeploymentLogsTests : IAsyncDisposable
         WritePart("marks", "damaged");
 
         Assert.Null(DeploymentLogs.FindSigned(new TrailFolders(_machine.Layout).Own));
+    }
+
+    [Fact]
+    public async Task Gaps_end_with_the_departure_of_their_own_HSM_and_are_listed_oldest_first()
+    {
+        var logs = await FetchFormerAsync(_clock.Now, ("b", 2), ("c", 1));
+
+        var gaps = logs.GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, Retention);
+
+        Assert.Equal("trail-c 1; trail-b 2", string.Join("; ", gaps.Select(gap => $"{gap.Log} {gap.Until.Hour}")));
+    }
+
+    [Theory]
+    [InlineData(false, GapCause.Expired)]
+    [InlineData(true, GapCause.Lost)]
+    public async Task Shorter_local_retention_does_not_excuse_a_gap_under_a_quorum(bool hasQuorum, GapCause cause)
+    {
+        _machine.Add();
+        var quorum = RecordSet.Empty.Apply([new RecordWrite("cluster/quorum", "{}"u8.ToArray())]);
+        _machine.Store(hasQuorum ? quorum : RecordSet.Empty);
+        var kms = new KmsFiles(_machine.Layout);
+        Directory.CreateDirectory(kms.Folder);
+        kms.Write(new(1, MachineFolder.ClusterName, "kms-a") { TrailDays = 1 });
+
+        var logs = await FetchFormerAsync(_clock.Now.AddDays(-3), ("b", 1));
+
+        Assert.Equal(cause, Assert.Single(logs.GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue)).Cause);
+    }
+
+    [Fact]
+    public async Task Other_machines_are_a_gap_when_no_HSM_knows_their_anchors()
+    {
+        var hsm = _machine.Add();
+        _machine.AddRemote();
+        AddRepository();
+
+        var logs = await DeploymentLogs.FetchAsync(_machine.Layout, TimeSpan.Zero, _clock, Cancel);
+
+        var gap = Assert.Single(logs.GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, Retention));
+        Assert.EndsWith($"may be missing: {hsm.Name} runs an earlier release.", gap.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Log_that_is_behind_is_a_gap_when_the_patience_has_ended()
+    {
+        var signed = (ulong)_clock.Now.ToUnixTimeSeconds();
+        var anchor = new WireTrailAnchor("trail-b", "b", "hsm-b", true, 5, signed, new byte[32]);
+        _machine.Add().On<ListTrailsRequest, ListTrailsReply>(_ => new("", [anchor]));
+        AddRepository();
+
+        var fetching = DeploymentLogs.FetchAsync(_machine.Layout, TimeSpan.Zero, _clock, Cancel);
+        var logs = await fetching.WaitAsync(Waiting.Limit, Cancel);
+
+        var gap = Assert.Single(logs.GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, Retention));
+        Assert.EndsWith("the backup repository does not have them.", gap.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Update_of_the_cache_reports_a_repository_that_is_away()
+    {
+        _machine.Add();
+        Directory.Delete(AddRepository(), recursive: true);
+
+        Assert.NotNull(await DeploymentLogs.TryFetchAsync(_machine.Layout, null, Cancel));
+    }
+
+    private string AddRepository()
+    {
+        var store = _machine.Folder.PathOf("repository");
+        FolderRepository.Mark(store);
+        var regions = new RegionFiles(_machine.Layout);
+        var record = new RegionRecord(1, store) { IsMarked = true };
+        regions.Replace(regions.HomeRegion, record, new string('0', 64), hasLogs: true);
+        return store;
+    }
+
+    // Each machine has sent nothing, and has left some hours after its last signature.
+    private Task<DeploymentLogs> FetchFormerAsync(DateTimeOffset signed, params (string Name, int Hours)[] machines)
+    {
+        var seconds = (ulong)signed.ToUnixTimeSeconds();
+        var anchors = Array.ConvertAll(machines, one =>
+            new WireTrailAnchor($"trail-{one.Name}", one.Name, $"hsm-{one.Name}", false, 5, seconds, new byte[32])
+        );
+        var departures = Array.ConvertAll(machines, one =>
+            new WireFormerHsm($"hsm-{one.Name}", (ulong)AuditTime.ToMicroseconds(signed.AddHours(one.Hours)))
+        );
+        return DeploymentLogs.FetchAsync(_machine.Layout, null, (anchors, departures), _clock, Cancel);
     }
 
     private void WritePart(string ending, params string[] lines)

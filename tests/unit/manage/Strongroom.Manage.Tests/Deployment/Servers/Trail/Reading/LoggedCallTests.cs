@@ -296,6 +296,61 @@ public sealed class LoggedCallTests
     }
 
     [Theory]
+    [InlineData("""{"eventTime":"soon"}""")]
+    [InlineData("""{"eventTime":"2030-01-01T00:00:00Z","eventName":"a","eventName":"b"}""")]
+    public void Line_with_a_bad_time_or_a_repeated_member_is_not_an_event(string line) =>
+        Assert.Null(LoggedCall.TryParse(line));
+
+    [Theory]
+    [InlineData("OK", true)]
+    [InlineData("Denied", false)]
+    public void Successful_call_has_only_the_result_ok(string result, bool isTaken) =>
+        Assert.Equal(isTaken, new CallFilter { Result = result }.Takes(Call with { Error = "" }));
+
+    [Theory]
+    [InlineData($"key/{Id}", Id, true)]
+    [InlineData("1234ABCD-12AB", Key, true)]
+    [InlineData(Key, Key, true)]
+    [InlineData(Id, $"arn:aws:kms:xx-west-1:111:alias/{Id}", false)]
+    [InlineData("alias/a", "arn:aws:kms:xx-east-1:111:alias/a", true)]
+    [InlineData("alias/a", "arn:aws:kms:xx-west-1:222:alias/a", false)]
+    [InlineData("arn:aws:kms:xx-west-1:111:alias/a", "alias/a", true)]
+    [InlineData("arn:aws:kms:xx-east-1:111:alias/a", "alias/a", false)]
+    [InlineData("", "", false)]
+    public void Account_limits_only_aliases_and_an_id_never_matches_an_alias(string wanted, string named, bool isTaken)
+    {
+        var selection = new KeySelection(wanted) { Account = "111" };
+
+        Assert.Equal(isTaken, selection.Takes(Call with { Keys = [], OtherNames = [], NamedKey = named }));
+    }
+
+    [Fact]
+    public void Prefix_without_a_name_is_not_an_alias() => Assert.False(KeySelection.IsAlias("alias/"));
+
+    [Fact]
+    public void Alias_gives_the_index_its_keys_and_its_changes()
+    {
+        string[] changes = ["CreateAlias", "UpdateAlias", "DeleteAlias"];
+        string[] names = [Key, "alias/a", .. changes];
+        var selection = new KeySelection("alias/a") { KeysOfAlias = [Key] };
+        List<TrailSearch> searches = [];
+
+        var search = new CallFilter { Key = selection }.ToSearch();
+        var withHistory = selection.WithHistory(ReadDamaged);
+
+        Assert.Equal(names.Select(name => TrailTerms.Of(name)), Assert.Single(search.Terms));
+        Assert.Equal(changes.Select(name => TrailTerms.Of(name)), Assert.Single(searches[0].Terms));
+        Assert.True(searches[0].NeedsOnlyChanges);
+        Assert.Equal(Key, Assert.Single(withHistory.KeysOfAlias));
+
+        IEnumerable<string> ReadDamaged(TrailSearch asked)
+        {
+            searches.Add(asked);
+            return ["damaged"];
+        }
+    }
+
+    [Theory]
     [InlineData("{")]
     [InlineData("""{"eventTime":"soon"}""")]
     [InlineData("""{"eventTime":"2030-01-01T00:00:00Z","a":1,"a":2}""")]

@@ -21,4 +21,28 @@ public sealed class PieceStreamTests
 
         Assert.Equal(value, stream.ReadByte());
     }
+
+    [Fact]
+    public void Small_reads_download_each_piece_once_and_fill_their_own_range()
+    {
+        LogPiece[] pieces = [new("file", 0, 2, 4), new("file", 2, 2, 4)];
+        List<LogPiece> downloaded = [];
+        using var stream = new PieceStream(pieces, Download);
+        var content = new byte[4];
+
+        for (var at = 0; at < content.Length; at++)
+        {
+            Assert.Equal(1, stream.Read(content, at, 1));
+        }
+
+        Assert.Equal("00090209", Convert.ToHexString(content));
+        Assert.Equal(pieces, downloaded);
+        Assert.True(stream.CanSeek);
+
+        byte[] Download(LogPiece piece)
+        {
+            downloaded.Add(piece);
+            return [(byte)piece.Offset, 9];
+        }
+    }
 }

@@ -41,4 +41,23 @@ public sealed class ReadAheadTests
         static Task<byte[]?> Download(LogPiece piece) =>
             piece.Length == 2 ? Task.FromException<byte[]?>(new IOException()) : Task.FromResult<byte[]?>(new byte[piece.Length]);
     }
+
+    [Fact]
+    public async Task Jump_downloads_one_piece_and_a_walk_back_ends_at_the_first()
+    {
+        LogPiece[] row = [.. Enumerable.Range(0, 20).Select(length => new LogPiece("index", 0, length, length))];
+        List<int> downloaded = [];
+        var ahead = new ReadAhead(row, piece =>
+        {
+            downloaded.Add(piece.Length);
+            return Task.FromResult<byte[]?>(new byte[piece.Length]);
+        });
+
+        foreach (var at in new[] { 4, 2, 1, 0 })
+        {
+            await ahead.GetAsync(row[at]);
+        }
+
+        Assert.Equal("4 2 1 0", string.Join(' ', downloaded));
+    }
 }

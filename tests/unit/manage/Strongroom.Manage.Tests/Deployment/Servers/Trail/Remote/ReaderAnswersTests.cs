@@ -3,6 +3,7 @@ using Strongroom.Aws;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Deployment.Servers.Trail.Remote;
 using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Servers.Trail.Remote;
@@ -87,5 +88,23 @@ public sealed class ReaderAnswersTests
         var json = JsonSerializer.SerializeToUtf8Bytes(question, ControlRequests.AnswerReader.Input);
 
         Assert.Equal(isTaken, ReaderQuestions.Parse(json) is not null);
+    }
+
+    [Fact]
+    public async Task Copies_are_listed_unless_the_HSM_refuses_with_its_own_cause()
+    {
+        await using var machine = new ScriptedHsms();
+        var hsm = machine.Add();
+        var answers = new ReaderAnswers(machine.Layout, (_, _) => throw new InvalidOperationException());
+        var input = $"\"{MachineFolder.ClusterName}\"";
+        var question = new SignedQuestion("ListAuditCopies", input, new byte[32], [1], new byte[64]);
+
+        hsm.On<PermitReadingRequest, PermitReadingReply>(_ => new(""));
+        Assert.Empty(JsonSerializer.Deserialize(await AskAsync(), ControlRequests.ListAuditCopies.Output)!.Copies);
+
+        hsm.Refuse(Function.PermitReading, Ckr.PinIncorrect, "the login has ended");
+        Assert.Equal("the login has ended", (await Assert.ThrowsAsync<AwsException>(AskAsync)).Message);
+
+        Task<byte[]> AskAsync() => answers.AnswerAsync(question, TestContext.Current.CancellationToken);
     }
 }

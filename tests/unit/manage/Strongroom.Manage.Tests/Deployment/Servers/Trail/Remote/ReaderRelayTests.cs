@@ -23,6 +23,7 @@ public sealed class ReaderRelayTests : IDisposable
     [InlineData("ListAuditCopies", "", HttpStatusCode.OK, null)]
     [InlineData("ListAuditCopies", "denied", HttpStatusCode.Forbidden, "AccessDenied")]
     [InlineData("ListAuditCopies", "broken", HttpStatusCode.InternalServerError, "InternalFailure")]
+    [InlineData("ListAuditCopies", "unlisted", HttpStatusCode.InternalServerError, "InternalFailure")]
     [InlineData("ReadClientCertificate", "", HttpStatusCode.Forbidden, "AccessDenied")]
     public async Task Status_tells_a_denial_from_a_failure(string name, string fault, HttpStatusCode status, string? error)
     {
@@ -30,6 +31,7 @@ public sealed class ReaderRelayTests : IDisposable
         answers.Add(ControlRequests.AnswerReader, _ => Answer(fault));
         var relay = new ReaderRelay(new(new Layout(_folder.Path), answers), TimeProvider.System);
         var call = new ServedCall("logs");
+        Assert.Equal("/strongroom/logs", relay.Path);
         await using var server = await ScriptedServer.StartAsync(http => relay.AnswerAsync(http, call));
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         var json = JsonSerializer.SerializeToUtf8Bytes(Question with { Name = name }, ControlRequests.AnswerReader.Input);
@@ -105,6 +107,7 @@ public sealed class ReaderRelayTests : IDisposable
         {
             "denied" => throw new AwsException("AccessDenied", "not an auditor"),
             "broken" => throw new RefusalException("The disk has failed."),
+            "unlisted" => throw new IOException("Try again."),
             _ => "[1]"u8.ToArray(),
         };
 }

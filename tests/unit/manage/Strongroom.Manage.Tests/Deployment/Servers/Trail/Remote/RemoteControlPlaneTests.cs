@@ -80,5 +80,8 @@ public sealed class RemoteControlPlaneTests(TestHsm hsm)
 
         Assert.Equal("the answer", (await trusting.AskAsync(ControlRequests.ListAuditCopies, "a", Cancel)).Failure);
         await Assert.ThrowsAsync<RefusalException>(() => other.AskAsync(ControlRequests.ListAuditCopies, "a", Cancel));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            trusting.AskAsync(ControlRequests.ListAuditCopies, "a", new CancellationToken(canceled: true))
+        );
     }
 }
