@@ -30,5 +30,5 @@ $ strongroom iam disable
 $ strongroom app delete guarded-job --yes
 
 # Without the setting, nobody logs in.
-$ strongroom iam enable --as nobody
+$ until strongroom iam enable --as nobody
 $ strongroom iam disable

@@ -48,6 +48,19 @@ $ strongroom kmip client list
 db1 mysql mysql
 ! $OLDER
 
+# A renewal continues in yesterday's folder only while that waits for its registration. The refusal names the folder.
+$ today=$(date -u +%F); for days in -1 +0 +1; do mkdir kmip-db1-$(date -u -d "$today $days day" +%F) || exit; done
+$ for folder in kmip-db1-*; do touch $folder/.unregistered && echo other > $folder/ca.crt || exit; done
+$ strongroom kmip client renew db1
+2> {PENDING_CA} contains another CA
+[exit 1]
+$ expr $PENDING_CA '<' $PWD/kmip-db1-$(date -u +%F)/ca.crt
+$ rm kmip-db1-*/.unregistered
+$ strongroom kmip client renew db1
+2> {NEW_CA} contains another CA
+[exit 1]
+$ expr $NEW_CA '>' $PENDING_CA
+
 $ kms CreateKey
 "KeyId": "{KEY}"
 $ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=db2 -keyout own.key -out own.crt

@@ -40,6 +40,8 @@ public sealed class UpgradeCheckTests : IDisposable
     [InlineData(DropIn, "LoadCredentialEncrypted = passphrase", "can't decrypt")]
     [InlineData(DropIn, "LoadCredentialEncrypted=passphrase:/etc/other.cred", null)]
     [InlineData(DropIn, "# LoadCredentialEncrypted=passphrase", null)]
+    [InlineData(DropIn, "LoadCredentialEncrypted=", null)]
+    [InlineData(DropIn, "SetCredentialEncrypted=", null)]
     public void Only_the_steps_that_apply_are_printed(string file, string content, string? step)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(_etc, file))!);
@@ -76,4 +78,19 @@ public sealed class UpgradeCheckTests : IDisposable
     [Fact]
     public void Shares_are_not_needed_while_the_cluster_allows_the_hand_over() =>
         Assert.Empty(UpgradeCheck.FindSteps(new(new(0, 11, 0)) { NeedsPerson = true, Settings = ["restart-unsealed"] }));
+
+    [Theory]
+    [InlineData("strongroom.cred", true)]
+    [InlineData("other.cred", false)]
+    public void Stored_passphrase_is_unused_unless_a_drop_in_names_it(string named, bool isUsed)
+    {
+        var (credential, dropIn) = (Path.Combine(_etc, "strongroom.cred"), Path.Combine(_etc, DropIn));
+        Directory.CreateDirectory(Path.GetDirectoryName(dropIn)!);
+        File.WriteAllText(credential, "");
+        File.WriteAllText(dropIn, $"Nice=1\nLoadCredentialEncrypted=passphrase:{Path.Combine(_etc, named)}");
+
+        var facts = new UpgradeFacts(new(0, 10, 0)).With(new UnitOverrides("strongroom", _etc));
+
+        Assert.Equal(isUsed ? null : credential, facts.UnusedCredential);
+    }
 }

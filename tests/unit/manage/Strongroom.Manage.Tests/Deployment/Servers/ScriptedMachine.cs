@@ -23,12 +23,13 @@ internal sealed class ScriptedMachine : IAsyncDisposable, IProgress<ProgressRepo
     private readonly UnixSocketServer _kms;
     private readonly Task _serving;
     private int _reloads;
+    private int _starts;
 
     public ScriptedMachine()
     {
         Layout = new(_folder["dir"]);
         Layout.Create();
-        _supervisor = new(Layout.SupervisorSocket, (_, _) => ReloadAsync(), NullLogger.Instance);
+        _supervisor = new(Layout.SupervisorSocket, (verb, _) => ReloadAsync(verb), NullLogger.Instance);
         _servers = new(Layout.ServersSocket, (_, _) => Task.FromResult(Servers), NullLogger.Instance);
         _kms = new(Layout.KmsSocket, backlog: 4);
         _serving = Task.WhenAll(_supervisor.ServeAsync(_stop.Token), _servers.ServeAsync(_stop.Token), _kms.ServeAsync(AnswerAsync, 4, _ => { }, _stop.Token));
@@ -46,6 +47,19 @@ internal sealed class ScriptedMachine : IAsyncDisposable, IProgress<ProgressRepo
 
     /// <summary>How often the supervisor was asked.</summary>
     public int Reloads => Volatile.Read(ref _reloads);
+
+    /// <summary>How often the supervisor was asked for more than a report.</summary>
+    public int Starts => Volatile.Read(ref _starts);
+
+    /// <summary>Whether a command has the lock of the KMS server's identity.</summary>
+    public bool IsIdentityLocked
+    {
+        get
+        {
+            using var free = ChangeLock.TryOpenExclusively(Path.Combine(new KmsFiles(Layout).Folder, "identity.lock"));
+            return free is null;
+        }
+    }
 
     public string Printed { get; private set; } = "";
 
@@ -80,8 +94,9 @@ internal sealed class ScriptedMachine : IAsyncDisposable, IProgress<ProgressRepo
         _folder.Dispose();
     }
 
-    private Task<ChildReport[]> ReloadAsync()
+    private Task<ChildReport[]> ReloadAsync(SupervisorVerb verb)
     {
+        Interlocked.Add(ref _starts, verb == SupervisorVerb.Report ? 0 : 1);
         Interlocked.Increment(ref _reloads);
         return Task.FromResult<ChildReport[]>([]);
     }

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Servers.Kms.Enrolling;
 using Strongroom.Deployment.Upgrades;
 using Strongroom.Manage.Tests.Deployment.Disk;
 
@@ -16,6 +17,7 @@ public sealed class ImportBackupTests : EmptyDeployment
         var cause = await earlier.BackUpBeforeImportAsync(Deployed, Cancel);
 
         Assert.Contains("has no HSM", cause);
+        Assert.Contains("has no HSM", await new KmsMachine(Layout, Deployed).BackUpAsync(Cancel));
         Assert.Equal(cause, await earlier.BackUpBeforeImportAsync(Deployed, Cancel));
         Assert.True(earlier.HasEndpointFiles);
     }

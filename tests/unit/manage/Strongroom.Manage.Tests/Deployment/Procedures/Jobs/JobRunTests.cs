@@ -278,6 +278,12 @@ public sealed class JobRunTests : IAsyncDisposable
         Assert.Equal($"check {hsm.Name}, check {hsm.Name}, run {hsm.Name}", string.Join(", ", _calls));
         Assert.EndsWith($"every HSM of {MachineFolder.ClusterName} sends its audit log to siem", _hsms.Printed);
 
+        // The settings have it, but the last job was for another receiver. So some HSMs may not send to it yet.
+        Put(new Job(JobNames.Receiver, "other", hsm.Name, Receiver).AsDone());
+        _calls.Clear();
+        await CreateAsync();
+        Assert.Contains($"run {hsm.Name}", _calls);
+
         // Admins delete it, and do so again during the next job.
         DeleteReceiver();
         hsm.On<RunJobRequest, RunJobReply>(_ =>

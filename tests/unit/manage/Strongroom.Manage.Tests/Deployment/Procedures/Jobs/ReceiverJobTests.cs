@@ -49,4 +49,19 @@ public sealed class ReceiverJobTests : IAsyncDisposable
 
         Assert.StartsWith($"The receiver at {closed.LocalEndPoint} can't be used", refusal);
     }
+
+    [Fact]
+    public async Task Settings_of_the_hsm_change_at_once_when_a_receiver_is_added_or_deleted()
+    {
+        var (hsm, commands) = (_hsms.Add(), new RecordedHsmCommands());
+        var arguments = """{"name":"siem","kind":"syslog","to":"siem.test:6514"}""";
+        var job = new Job(JobNames.Receiver, "id", hsm.Name, arguments);
+        var turn = new JobTurn(_hsms.Layout, _hsms.Cluster, hsm.Deployed, job, commands, _hsms.Folder);
+
+        await new Procedure("", ReceiverJob.Add(turn)).RunStepAsync("add the receiver to the cluster's settings");
+        Assert.Equal("siem", Assert.Single(ReceiverDescription.ReadAll(_hsms.Layout, _hsms.Cluster)).Name);
+
+        ReceiverJob.Delete(new JobRun(_hsms.Layout, _hsms.Cluster, commands, _hsms.Folder), "siem");
+        Assert.Empty(ReceiverDescription.ReadAll(_hsms.Layout, _hsms.Cluster));
+    }
 }

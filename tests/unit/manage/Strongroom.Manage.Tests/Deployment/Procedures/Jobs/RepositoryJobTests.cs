@@ -119,6 +119,33 @@ public sealed class RepositoryJobTests : IAsyncDisposable
         Assert.StartsWith("The backup repository can't be used", await probe.ReadRefusalAsync(Try), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Move_needs_no_job_only_when_this_machine_and_the_last_job_have_the_repository()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        var other = _next with { Store = Directory.CreateDirectory(_hsms.Folder.PathOf("other")).FullName };
+        new RegionFiles(_hsms.Layout).Replace("xx-west-1", _next, new string('a', 64), hasLogs: true);
+
+        // The steps are skipped, so this machine keeps its repository.
+        Assert.Equal((true, true), await MoveAsync(_next));
+        Assert.Equal((false, false), await MoveAsync(_next));
+        Assert.Equal((true, false), await MoveAsync(other));
+        Assert.Equal((true, false), await MoveAsync(other));
+
+        async Task<(bool HasNewJob, bool SaysUnchanged)> MoveAsync(RegionRecord repository)
+        {
+            var last = _hsms.Stored.Find(Job.Kind, JobNames.Repository)?.Id;
+            var progress = new FailingBackup(Problem.BackupNotStored);
+            var run = new JobRun(_hsms.Layout, _hsms.Cluster, new RecordedHsmCommands(), progress);
+
+            var move = RepositoryJob.RunAsync(run, "xx-west-1", repository, cancel);
+
+            Assert.Equal(FailingBackup.Cause, (await Assert.ThrowsAsync<RefusalException>(() => move)).Message);
+            var saysUnchanged = progress.Printed.Contains($"already uses {_next.Store}", StringComparison.Ordinal);
+            return (_hsms.Stored.Find(Job.Kind, JobNames.Repository)?.Id != last, saysUnchanged);
+        }
+    }
+
     // The HSM refuses each part, so an opened job stays open.
     private async Task<RefusalException> RefuseMoveAsync(RegionRecord repository)
     {

@@ -58,6 +58,30 @@ public sealed class RestartJobTests
         Assert.StartsWith($"{older.Name} still runs 0.9.0,", refusal.Message);
     }
 
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    public async Task Upgrade_backs_up_first_and_tolerates_only_a_failing_repository(bool isOpen, bool isRepository)
+    {
+        await using var site = new ScriptedHsms();
+        var hsm = site.Add();
+        var progress = new FailingBackup(isRepository ? Problem.BackupNotStored : Problem.Unavailable);
+        var run = new JobRun(site.Layout, site.Cluster, new RecordedHsmCommands(), progress);
+        if (isOpen)
+        {
+            hsm.Report = hsm.Report with { Version = "0.10.0" };
+            run.Records.Open(new(JobNames.Restart, "id", hsm.Name, "{}"));
+        }
+
+        var cancel = TestContext.Current.CancellationToken;
+        var failure = await Record.ExceptionAsync(() => RestartJob.RunAsync(run, cancel));
+
+        Assert.Equal(isRepository ? null : FailingBackup.Cause, failure?.Message);
+        Assert.Equal(isRepository, progress.Printed.Split('\n')[0] == $"Warning: {FailingBackup.Cause}");
+        Assert.Equal(isRepository, site.Stored.Find(Job.Kind, JobNames.Restart) is { IsDone: true });
+    }
+
     [Fact]
     public void Version_is_new_only_while_all_machines_serve_with_an_earlier_one()
     {

@@ -1,7 +1,13 @@
+using System.Text.Json.Nodes;
+using Strongroom.Client;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Jobs;
 using Strongroom.Files;
+using Strongroom.Manage.Tests.Deployment.Clusters;
 using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Procedures.Jobs;
 
@@ -46,6 +52,75 @@ public sealed class SharesJobTests : IAsyncDisposable
         Assert.StartsWith($"The root of trust of {unfit} is passphrase, ", refusal.Message);
     }
 
+    [Theory]
+    [InlineData("", "new", false)]
+    [InlineData("", "", false)]
+    [InlineData("", "old", true)]
+    [InlineData("its key does not work", "", true)]
+    public async Task Job_is_opened_when_another_machine_may_have_other_shares(string failure, string set, bool opens)
+    {
+        await using var remote = new ScriptedServingHsm();
+        await AddHsmWithRemoteAsync(remote, new(failure, 0, set));
+
+        var refusal = await Record.ExceptionAsync(ReplaceAsync);
+
+        Assert.Equal((opens, opens), (refusal is RefusalException, Run.FindOpen(JobNames.Shares) is not null));
+    }
+
+    [Theory]
+    [InlineData("new", "every HSM")]
+    [InlineData("", "every other HSM")]
+    public async Task Open_job_is_finished_and_names_the_hsms_without_shares(string set, string subject)
+    {
+        await using var remote = new ScriptedServingHsm();
+        var own = await AddHsmWithRemoteAsync(remote, new("", 0, set));
+        var file = await WriteSetAsync();
+        var (next, _) = RootOfTrustFiles.ReadSet(file);
+        var progress = new FailingBackup(Problem.BackupNotStored);
+        var run = new JobRun(_hsms.Layout, _hsms.Cluster, new RecordedHsmCommands(), progress);
+        var arguments = new JsonObject { ["share_set"] = next };
+        var job = run.Records.Open(new(JobNames.Shares, "id", own, arguments.ToJsonString()));
+        var done = new JobPart(job.Name, remote.Hsm.Name, job.Id) { State = PartState.Finished };
+        _hsms.Store(_hsms.Stored.With(JobPart.Kind, done));
+
+        await SharesJob.RunAsync(run, file, Cancel);
+
+        Assert.Null(run.FindOpen(JobNames.Shares));
+        Assert.Contains($"Done: {subject} of {MachineFolder.ClusterName} has set new,", progress.Printed);
+        Assert.Equal(set is "", progress.Printed.Contains($"{remote.Hsm.Name} has no", StringComparison.Ordinal));
+        Assert.Contains("Warning: No backup has this change yet", progress.Printed);
+    }
+
+    [Fact]
+    public async Task Part_fails_when_the_hsm_cannot_replace_the_cluster_key()
+    {
+        var hsm = _hsms.Add("shares");
+        hsm.Enter(HsmState.Failed);
+        var job = new Job(JobNames.Shares, "id", hsm.Name, """{"share_set":"{}"}""");
+        var commands = new RecordedHsmCommands();
+        var steps = SharesJob.Replace(new(_hsms.Layout, _hsms.Cluster, hsm.Deployed, job, commands, _hsms.Folder));
+
+        var refusal = await new Procedure("", steps).ReadRefusalAsync("wait for the new cluster key");
+
+        Assert.StartsWith($"{hsm.Name} has its new root of trust, but the earlier secret opens the store", refusal);
+    }
+
+    // This machine's HSM has the new set. Returns its name.
+    private async Task<string> AddHsmWithRemoteAsync(ScriptedServingHsm remote, ProbeReply probe)
+    {
+        var info = new GetClusterInfoReply(_hsms.Cluster.Cluster, remote.Hsm.Name, 0, "FIPS", false, "file", "1.0.0");
+        remote.Hsm.On((GetClusterInfoRequest _) => info);
+        remote.Hsm.On((ProbeRequest _) => probe);
+        await using var control = new ControlClient(remote.Hsm.Link);
+        var certificates = await control.GetCertificatesAsync(Cancel);
+        var own = _hsms.Add("shares");
+        own.On<GetCertificatesRequest, GetCertificatesReply>(_ => certificates);
+        var state = _hsms.Layout.Hsm(own.Deployed.Id);
+        await File.WriteAllTextAsync(Path.Combine(state, "root.json"), """{"shares":{"set":{"id":"new"}}}""", Cancel);
+        HsmPlace.Keep(state, [new(remote.Hsm.Name, $"{remote.EndPoint.Address}", remote.EndPoint.Port, "b")]);
+        return own.Name;
+    }
+
     private string AddHsm(string root, string set)
     {
         var hsm = _hsms.Add(root);
@@ -54,10 +129,12 @@ public sealed class SharesJobTests : IAsyncDisposable
         return hsm.Name;
     }
 
-    private async Task ReplaceAsync()
+    private async Task ReplaceAsync() => await SharesJob.RunAsync(Run, await WriteSetAsync(), Cancel);
+
+    private async Task<string> WriteSetAsync()
     {
         var file = _hsms.Folder.PathOf("share-set.json");
         await File.WriteAllTextAsync(file, """{"id":"new","publicKey":"key","holders":[]}""", Cancel);
-        await SharesJob.RunAsync(Run, file, Cancel);
+        return file;
     }
 }

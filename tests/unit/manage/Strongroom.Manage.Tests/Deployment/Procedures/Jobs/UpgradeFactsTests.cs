@@ -73,6 +73,10 @@ public sealed class UpgradeFactsTests(TestHsm hsm)
         second.Report = second.Report with { Version = "999.0.0" };
         Assert.Contains("runs 999.0.0, which is newer", await RefuseAsync());
 
+        HsmRecord withShares = added with { RootOfTrust = "shares" };
+        DeploymentFile.Change(own.Layout, all => all with { Hsms = [all.Hsms[0], withShares] });
+        Assert.True((await UpgradeFacts.ReadAsync(own.Layout, own.Folder.Cluster, cancel)).NeedsPerson);
+
         async Task<string> RefuseAsync()
         {
             var refusal = await Assert.ThrowsAsync<RefusalException>(() => UpgradeCheck.RunAsync(own.Layout, own.Folder.Cluster, progress, cancel));

@@ -49,6 +49,17 @@ public sealed class ClusterAnswersTests : IAsyncDisposable
 
         HsmPlace.Keep(Directory.CreateDirectory(_machine.Layout.Hsm(hsms[0].Id)).FullName, [new("hsm-zzzzzzzzzzz", "127.0.0.9", 2223, "c")]);
         Assert.True(_control.Ask(ControlRequests.HasOtherMachines));
+
+        // The answers follow a KMS that was restored for another cluster.
+        var kms = new KmsFiles(_machine.Layout);
+        kms.Write(kms.Require() with { Cluster = clusters[0].Cluster });
+        _control.Ask(ControlRequests.PlaceKms);
+        Assert.False(_control.Ask(ControlRequests.HasOtherMachines));
+
+        Assert.Null(_control.Ask(ControlRequests.BackUpBeforeImport));
+        _machine.Files.CreateFolder();
+        File.WriteAllText(Path.Combine(_machine.Files.Folder, "identities.sealed"), "");
+        Assert.Contains("has no HSM", _control.Ask(ControlRequests.BackUpBeforeImport));
     }
 
     [Fact]
@@ -82,13 +93,16 @@ public sealed class ClusterAnswersTests : IAsyncDisposable
         File.WriteAllText(layout.HsmSettings(hsm.Id), $$"""{"store":"{{members}}/{{TestHsm.Cluster}}{{options}}"}""");
         _machine.AddKms();
         var kms = new KmsFiles(layout);
-        kms.Write(kms.Require() with { IsShared = true });
         using var gate = new KmsGate(layout, servers: 1);
+        Assert.Equal(new KmsPlace(null, null, true, "a"), ControlOf(layout, gate).Ask(ControlRequests.PlaceKms));
+        kms.Write(kms.Require() with { IsShared = true });
+        var lent = Directory.CreateDirectory(new LentFiles(layout).Folder).FullName;
 
         var place = ControlOf(layout, gate).Ask(ControlRequests.PlaceKms);
 
         var membersFile = Path.Combine(layout.Hsm(hsm.Id), "etcd-members.json");
         Assert.Equal(new KmsPlace($"{members}/{TestHsm.Cluster}-kms{options}", membersFile, true, "a", layout.EtcdGateSocket), place);
+        Assert.Equal(membersFile, File.ReadAllText(Assert.Single(Directory.GetFiles(lent, "*.source"))));
     }
 
     [Fact]

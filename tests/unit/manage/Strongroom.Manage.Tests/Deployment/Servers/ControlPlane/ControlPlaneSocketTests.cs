@@ -89,6 +89,27 @@ public sealed class ControlPlaneSocketTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Control_plane_that_has_not_started_is_a_refusal()
+    {
+        var control = new ControlPlaneClient(new Layout(_folder.Path)) { OtherSocket = _folder["missing"] };
+
+        var asking = control.AskAsync(ControlRequests.Reload, Cancel);
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => asking);
+        Assert.Contains("does not answer", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Work_in_the_same_process_gets_the_token_of_its_caller()
+    {
+        var answers = new ControlAnswers();
+        answers.Add(ControlRequests.Reload, (_, cancel) => Task.FromResult(cancel == _stop.Token));
+        var control = new ControlPlaneClient(new Layout(_folder.Path), answers);
+
+        Assert.True(await control.AskAsync(ControlRequests.Reload, _stop.Token));
+    }
+
+    [Fact]
     public async Task Work_is_cancelled_when_the_caller_leaves()
     {
         using var caller = new CancellationTokenSource();

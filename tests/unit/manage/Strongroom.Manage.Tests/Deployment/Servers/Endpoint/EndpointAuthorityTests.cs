@@ -29,6 +29,14 @@ public sealed class EndpointAuthorityTests
 
         using var issued = X509CertificateLoader.LoadCertificateFromFile(files.Certificate);
         Assert.NotEqual(bare.Subject, issued.Issuer);
+
+        // The records may already have such a CA.
+        var stored = files.ReadCustomerAuthority()!;
+        files.Records.Change(all => Setting.Write(all, Setting.EndpointAuthority, stored));
+        authority.Prepare(now);
+
+        using var replaced = X509Certificate2.CreateFromPem(authority.Text);
+        Assert.Equal("CN=Strongroom endpoint CA", replaced.Subject);
     }
 
     [Theory]

@@ -20,6 +20,9 @@ public sealed class ListenAddressTests
         var taken = (IPEndPoint)other.LocalEndpoint;
         Assert.Throws<RefusalException>(() => ListenAddress.RequireFree(taken, "127.0.0.1:1"));
         ListenAddress.RequireFree(taken, taken.ToString());
+        ListenAddress.RequireFree(taken, $"0.0.0.0:{taken.Port}");
+        Assert.Throws<RefusalException>(() => ListenAddress.RequireFree(taken, null));
+        ListenAddress.RequireFree(new(IPAddress.Loopback, 0), null);
     }
 
     [Fact]

@@ -24,4 +24,15 @@ public sealed class KmipConfigurationTests
 
         Assert.Equal(words, string.Join(' ', lines.Replace('\n', ' ').Split(' ', StringSplitOptions.RemoveEmptyEntries)));
     }
+
+    [Theory]
+    [InlineData("mongodb", "mongod.conf")]
+    [InlineData("percona-mysql", "component_keyring_kmip.cnf")]
+    [InlineData("pg_tde", "psql")]
+    [InlineData("ceph", "ceph.conf")]
+    public void Each_product_is_offered_and_names_its_own_file(string product, string place)
+    {
+        Assert.Contains(product, KmipConfiguration.Products);
+        Assert.EndsWith(place, KmipConfiguration.PlaceFor(product));
+    }
 }

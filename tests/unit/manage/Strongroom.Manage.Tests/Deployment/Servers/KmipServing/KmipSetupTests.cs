@@ -8,6 +8,7 @@ using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.Endpoint;
@@ -119,6 +120,9 @@ public sealed class KmipSetupTests : IAsyncLifetime
         Assert.Empty(client.OlderFingerprints);
         Assert.Equal(client.Fingerprint, (await enrolment.CreateAsync("admin", "db", null, Cancel)).Fingerprint);
         await RefusesAsync("for 30 days", () => Enrolment("node", days: 31).CreateAsync("admin", "db", null, Cancel));
+        await RefusesAsync("for 30 days", () => Enrolment("node", days: 1).CreateAsync("admin", "db", null, Cancel));
+        var longest = Enrolment("node", days: 3650);
+        await RefusesAsync("for 30 days", () => longest.CreateAsync("admin", "db", null, Cancel));
         await RefusesAsync("is in use", () => enrolment.RenewAsync(Cancel));
         _fingerprints[0] = "another";
         await RefusesAsync("was revoked", () => enrolment.CreateAsync("admin", "db", null, Cancel));
@@ -137,6 +141,8 @@ public sealed class KmipSetupTests : IAsyncLifetime
         Assert.Equal("alias/a false", $"{request["KeyId"]} {request["PreferKeyOfScope"]}");
         Assert.Equal(first.Fingerprint, Assert.Single(second.OlderFingerprints));
         Assert.Equal(_machine["2.crt"], second.Configuration.Certificate);
+        Assert.Equal("YOUR_KEY_FILE", second.Configuration.Key);
+        Assert.Equal("YOUR_FILE_WITH_CERTIFICATE_AND_KEY", second.Configuration.Both);
         Assert.Equal("node", $"{_calls["RenewKmipClient"]["ClientName"]}");
         Assert.False(File.Exists(_machine["out/client.key"]));
         await RefusesAsync("nothing was renewed", () => renewal.RenewAsync(Cancel));
@@ -321,6 +327,54 @@ public sealed class KmipSetupTests : IAsyncLifetime
         await RefusesAsync("is in use", () => renewal.RenewAsync(Cancel));
     }
 
+    [Fact]
+    public async Task Enrolment_ignores_the_case_of_the_user_and_its_refusals_name_the_next_command()
+    {
+        Enable();
+        await Enrolment("node", NewCertificate("1.crt")).CreateAsync("ADMIN", null, null, Cancel);
+
+        var again = Enrolment("node");
+        await AdvisesAsync(() => again.CreateAsync("admin", null, null, Cancel), "kmip client renew", "node");
+        await AdvisesAsync(() => Enrolment("other").CreateAsync("app", null, null, Cancel), "iam user create", "app");
+        await AdvisesAsync(() => Enrolment("other").RenewAsync(Cancel), "kmip client list");
+        Setup.Disable();
+        await AdvisesAsync(() => Enrolment("node").RenewAsync(Cancel), "kmip enable");
+
+        async Task AdvisesAsync(Func<Task> run, string command, params string[] options)
+        {
+            var refusal = await Assert.ThrowsAsync<RefusalException>(run);
+            Assert.Equal(OwnCommand.In(_machine.Layout, command, options), refusal.Remedy);
+        }
+    }
+
+    [Fact]
+    public async Task Serve_needs_a_running_KMIP_server_and_reads_the_address_that_an_earlier_release_reports()
+    {
+        await File.WriteAllTextAsync(_machine.Files.RsaCertificate, "", Cancel);
+        var setup = new KmipSetup(_machine.Layout, new HurriedTime());
+        var others = _machine.Servers[..2];
+        var kmip = _machine.Servers[2];
+
+        _machine.Servers = others;
+        await RefusesAsync("the servers do not report it", () => setup.ServeAsync(_kms, 15696, "alias/a", Cancel));
+        _machine.Servers = [.. others, kmip with { State = ChildState.Waiting, Cause = "it starts" }];
+        await RefusesAsync("not ready: it starts.", () => setup.ServeAsync(_kms, 15696, "alias/a", Cancel));
+        _machine.Servers = [.. others, kmip with { Address = null, Cause = $"serves at {kmip.Address}" }];
+
+        Assert.Equal(15696, (await setup.ServeAsync(_kms, 15696, "alias/a", Cancel)).Listens.Port);
+    }
+
+    [Fact]
+    public async Task Serve_changes_nothing_while_another_command_changes_the_deployment()
+    {
+        using var held = await ChangeLock.TakeAsync(_machine.Layout, TimeProvider.System, Cancel);
+        var setup = new KmipSetup(_machine.Layout, new HurriedTime());
+
+        await RefusesAsync("Another command", () => setup.ServeAsync(_kms, 15696, null, Cancel));
+
+        Assert.Empty(_calls);
+    }
+
     private static async Task RefusesAsync(string text, Func<Task> run) =>
         Assert.Contains(text, (await Assert.ThrowsAsync<RefusalException>(run)).Message, StringComparison.Ordinal);
 
@@ -381,7 +435,7 @@ public sealed class KmipSetupTests : IAsyncLifetime
         new()
         {
             ["ClientName"] = "node",
-            ["UserName"] = $"{_calls["CreateKmipClient"]["UserName"]}",
+            ["UserName"] = $"{_calls["CreateKmipClient"]["UserName"]}" is "app" ? "app" : "admin",
             ["Scope"] = "db",
             ["KeyId"] = $"arn:aws:kms:xx-central-1:{_account}:key/k",
             ["Certificates"] = new JsonArray([.. _fingerprints.Select(one => new JsonObject { ["Fingerprint"] = one })]),

@@ -1,4 +1,5 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Manage.Tests.Deployment.Servers.Kms;
@@ -9,7 +10,8 @@ public sealed class KmsMaintenanceTests
     public async Task Read_starts_the_servers_once_and_only_when_the_KMS_is_silent()
     {
         await using var machine = new ScriptedMachine();
-        var kms = new KmsMaintenance(machine.Layout, new HurriedTime());
+        var time = new HurriedTime();
+        var kms = new KmsMaintenance(machine.Layout, time);
         await kms.ReadAsync(TestContext.Current.CancellationToken);
         Assert.Equal(0, machine.Reloads);
         File.Delete(machine.Layout.KmsSocket);
@@ -18,5 +20,7 @@ public sealed class KmsMaintenanceTests
 
         Assert.Contains("do not answer", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(1, machine.Reloads);
+        Assert.Equal(OwnCommand.In(machine.Layout, "up"), refusal.Remedy);
+        Assert.Equal(63, time.GetTimestamp());
     }
 }

@@ -4,6 +4,7 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Kms.Records;
@@ -95,6 +96,8 @@ public sealed class KmsRepairTests : IAsyncDisposable
         Assert.Equal("the statement", Assert.Single(_approved));
         Assert.Equal("keys/b", Assert.Single(_report.SetAside));
         Assert.Matches("(?s)keys/b is not in this backup.*a warning.*restored 1 of 2", _machine.Printed);
+        Assert.Contains("\na warning?\n", _machine.Printed, StringComparison.Ordinal);
+        Assert.DoesNotContain("keys/a is not in this backup", _machine.Printed, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -129,13 +132,15 @@ public sealed class KmsRepairTests : IAsyncDisposable
     {
         _report = _report with { SetAside = ["keys/a", "keys/b"] };
 
-        await Assert.ThrowsAsync<RefusalException>(() => Repair().GiveUpAsync("keys/c", Cancel));
+        var unknown = await Assert.ThrowsAsync<RefusalException>(() => Repair().GiveUpAsync("keys/c", Cancel));
+        Assert.Equal("keys/c is not set aside. These records are: keys/a, keys/b", unknown.Message);
         await Repair().GiveUpAsync("keys/a", Cancel);
         _isRefused = true;
         await Assert.ThrowsAsync<RefusalException>(() => Repair().GiveUpAsync("keys/b", Cancel));
 
         Assert.Equal("keys/b", Assert.Single(_report.SetAside));
         Assert.EndsWith("keys/a", Assert.Single(_approved), StringComparison.Ordinal);
+        Assert.Equal("keys/a is given up\n", _machine.Printed);
     }
 
     [Fact]
@@ -236,6 +241,43 @@ public sealed class KmsRepairTests : IAsyncDisposable
         Assert.Equal(["from the file", "from the file"], _calls.Select(call => $"{call["Policy"]}"));
     }
 
+    [Fact]
+    public async Task SetAside_waits_until_the_KMS_serves_and_warns_when_any_record_is_a_KMIP_object()
+    {
+        var time = new HurriedTime();
+        var damaged = ScriptedMachine.Healthy with { Damaged = Damage };
+        var serving = ScriptedMachine.Healthy with { SetAside = ["keys/a", "kmip-objects/b"] };
+        _machine.AnswerKms = _ => time.GetTimestamp() < 14 ? damaged : serving;
+        var layout = _machine.Layout;
+        var repair = new KmsRepair(
+            layout,
+            (_, text) => ApproveAsync(text),
+            (name, call, _) => CallAsync(name, call),
+            _machine,
+            time
+        );
+
+        await repair.SetAsideAsync("again", Cancel);
+
+        var command = OwnCommand.In(layout, "kms record restore", "--from-dir", "/srv/rescue");
+        Assert.Contains("can't search for keys", _machine.Printed, StringComparison.Ordinal);
+        Assert.EndsWith($"{command}\n", _machine.Printed, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Restore_of_a_KMIP_object_is_refused_only_when_another_object_would_stay_set_aside()
+    {
+        var folder = await BackUpAsync("keys/a", "kmip-objects/a");
+        _report = _report with { SetAside = ["keys/a", "keys/b", "kmip-objects/a", "kmip-objects/b"] };
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Repair().RestoreAsync(folder, Cancel));
+        _report = _report with { SetAside = ["keys/b"] };
+        await Repair().RestoreObjectAsync(folder, "a", Cancel);
+
+        Assert.StartsWith("kmip-objects/b would stay set aside.", refusal.Message, StringComparison.Ordinal);
+        Assert.EndsWith("the KMS has the object a\n", _machine.Printed, StringComparison.Ordinal);
+    }
+
     private KmsRepair Repair(bool withoutTakenNames = false) =>
         new(_machine.Layout, (_, text) => ApproveAsync(text), (name, call, _) => CallAsync(name, call), _machine, TimeProvider.System)
         {
@@ -252,7 +294,7 @@ public sealed class KmsRepairTests : IAsyncDisposable
     {
         _operations.Add(operation);
         _calls.Add(request);
-        const string Answer = """{"Statement":"the statement","Policy":"the policy","Warnings":["a warning"]}""";
+        const string Answer = """{"Statement":"the statement","Policy":"the policy","Warnings":["a warning\u001b"]}""";
         return Task.FromResult(JsonNode.Parse(Answer)!.AsObject());
     }
 

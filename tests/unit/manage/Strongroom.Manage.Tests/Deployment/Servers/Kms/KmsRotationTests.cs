@@ -1,6 +1,7 @@
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Kms;
@@ -168,6 +169,45 @@ public sealed class KmsRotationTests
 
         Assert.Equal($"approve ScheduleKmsRotation {sent}; schedule {sent}", kms.Site.Calls);
         Assert.Equal(printed, Assert.Single(kms.Lines));
+    }
+
+    [Fact]
+    public async Task Run_locks_the_identity_only_after_the_approval_and_does_not_wait_for_other_commands()
+    {
+        await using var kms = new RotatingKms();
+        using var held = await ChangeLock.TakeAsync(kms.Machine.Layout, TimeProvider.System, Cancel);
+        kms.Site.Meanwhile = () =>
+        {
+            kms.Site.Note(DescribeLock());
+            kms.Files.RenewNextIdentity(_ => false);
+        };
+        kms.Site.Hsm.On<RotateKmsKeyRequest, RotateKmsKeyReply>(asked =>
+        {
+            kms.Site.Note(DescribeLock());
+            kms.Enrolled[0] = new(asked.Name, asked.PublicKey.ToArray());
+            return new();
+        });
+
+        await kms.Rotation.RunAsync(Cancel);
+
+        Assert.Equal("approve RotateKmsKey kms-a; free; locked", kms.Site.Calls);
+        Assert.True(kms.Files.IsAmong(kms.Enrolled));
+
+        string DescribeLock() => kms.Machine.IsIdentityLocked ? "locked" : "free";
+    }
+
+    [Theory]
+    [InlineData(Function.GetKmsRotation)]
+    [InlineData(Function.ListRequests)]
+    public async Task Run_does_not_take_another_refusal_for_an_earlier_release(Function function)
+    {
+        await using var kms = new RotatingKms();
+        kms.Site.Hsm.Refuse(function, Ckr.FunctionRejected, "not now");
+
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => kms.Rotation.RunAsync(Cancel));
+
+        Assert.Contains("not now", failure.Message, StringComparison.Ordinal);
+        Assert.Empty(kms.Site.Calls);
     }
 
     /// <summary>The enrolled server kms-a. By default, the HSMs and the server have already reached the wanted epoch.</summary>

@@ -64,6 +64,17 @@ public sealed class KmsSeedingTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Finding_of_an_HSM_key_has_no_control_characters_and_names_the_file_that_lists_it()
+    {
+        KmsSeeding.NoteHsmKeys(_machine.Layout, ["a\u001bb"]);
+
+        var finding = Assert.Single(KmsSeeding.FindSeededKeys(_machine.Layout, null));
+
+        Assert.Equal("a?b", finding.Subject);
+        Assert.EndsWith($"from {SeededKeysFile.PathIn(_machine.Layout)}.", finding.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Seeds_go_to_the_cluster_of_the_KMS()
     {
         _machine.AddKms();

@@ -16,7 +16,10 @@ public sealed class KmsServerWithdrawalTests
     public async Task Rotation_is_advised_only_when_the_HSM_has_ordered_none(ulong after, bool isOld, bool isAdvised)
     {
         await using var site = new ScriptedServingHsm();
-        var ordered = 2UL;
+        var ordered = 1UL;
+
+        // A rotation that is ordered while admins sign still gives the withdrawn server its key.
+        site.Meanwhile = () => ordered = 2;
         site.Hsm.On((GetKmsRotationRequest _) => new GetKmsRotationReply(ordered, 2, 0));
         site.Hsm.On<WithdrawKmsServerRequest, WithdrawKmsServerReply>(_ =>
         {
@@ -33,6 +36,7 @@ public sealed class KmsServerWithdrawalTests
 
         Assert.StartsWith("approve WithdrawKmsServer kms-b", site.Calls, StringComparison.Ordinal);
         Assert.Equal(isAdvised, site.Printed.Contains("kms rotate", StringComparison.Ordinal));
+        Assert.Equal(!isAdvised, site.Printed.Contains("The other servers replace the key", StringComparison.Ordinal));
     }
 
     [Theory]

@@ -15,6 +15,7 @@ public sealed class LeftKmsServersTests
     [InlineData("kms-1.hsm-a kms-2.hsm-b kms-3", "The KMS server of that machine", "kms-1.hsm-a")]
     [InlineData("kms-2.hsm-ab kms-3 kms-4", "If that machine had one of these", "kms-3 kms-4")]
     [InlineData("kms-2.hsm-b", "", "")]
+    [InlineData("kms-1.hsm-a kms-2.hsm-a", "The KMS server of that machine", "kms-1.hsm-a kms-2.hsm-a")]
     [InlineData(null, "If that machine had a KMS server", BackupSite.Cluster)]
     public void Report_names_the_servers_that_can_be_on_the_machine_of_the_removed_HSM(string? others, string start, string lastWords)
     {

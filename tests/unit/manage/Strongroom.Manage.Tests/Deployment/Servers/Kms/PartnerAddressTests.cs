@@ -14,6 +14,7 @@ public sealed class PartnerAddressTests
     [InlineData(64, "82025820")]
     [InlineData(64, "8201581F")]
     [InlineData(64, "82015821")]
+    [InlineData(64, "821BFFFFFFFFFFFFFFFF5820")]
     [InlineData(63, "82015820")]
     [InlineData(0, "")]
     public void Damaged_address_is_refused(int signature, string header) =>

@@ -1,10 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Audit;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Servers.ControlPlane;
@@ -14,6 +16,7 @@ using Strongroom.Deployment.Servers.Trail.Delivering;
 using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Clusters;
 using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Manage.Tests.Deployment.Machines;
 using Strongroom.Pkcs11;
 using Strongroom.Trail;
 using Strongroom.Wire;
@@ -142,5 +145,29 @@ public sealed class TrailAnchoringTests : IAsyncDisposable
         site.Folder.List.Notes.WriteMachines([own]);
         site.Hsm.Stop();
         Assert.Equal("hsm-b hsm-c", string.Join(' ', await anchoring.FindDownAsync(Waiting.Limit, Cancel)));
+    }
+
+    [Fact]
+    public async Task Machine_that_answers_is_down_only_when_its_servers_fail_with_a_fault()
+    {
+        var address = HsmAddress.Choose(new HashSet<string>(), MachinePort.Port);
+        var (key, certificate) = MemberFiles.Generate("b", address);
+        await using var port = new ScriptedPort(address, MachinePort.Port, certificate, key);
+        _machine.Folder.AddMember();
+        var other = new Machine("b", "b", $"{address}", certificate, "store") { Hsms = ["hsm-b"] };
+        _machine.Folder.List.Notes.WriteMachines([other with { Name = "a", Hsms = ["hsm-a"] }, other]);
+        var anchoring = new TrailAnchoring(_machine.Layout);
+        var failing = ScriptedCluster.Serving with { Apis = MachineState.Failing, Faults = ["the disk is full"] };
+
+        Answer(failing);
+        await Waiting.UntilAsync(async () => await anchoring.FindDownAsync(Waiting.Limit, Cancel) is ["hsm-b"]);
+        Answer(failing with { Faults = [] });
+        Assert.Empty(await anchoring.FindDownAsync(Waiting.Limit, Cancel));
+        Answer(failing with { Apis = MachineState.Ok });
+        Assert.Empty(await anchoring.FindDownAsync(Waiting.Limit, Cancel));
+        Assert.Empty(await anchoring.FindDownAsync(TimeSpan.Zero, Cancel));
+
+        void Answer(MachineState state) =>
+            port.Answer = (200, JsonSerializer.Serialize(state, MachineJson.Default.MachineState));
     }
 }

@@ -2,6 +2,7 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Clusters.Settings.Merging;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Trail;
@@ -67,6 +68,8 @@ public sealed class TrailRetentionTests : IAsyncDisposable
     [InlineData("""{"whenFull":"Refuse"}""", true, null, 6112, false)]
     [InlineData("""{"whenFull":"overwrite"}""", false, null, 6112, true)]
     [InlineData("""{"keepDays":"many"}""", false, null, 6112, true)]
+    [InlineData("""{"keepDays":2000000000}""", false, null, 6112, true)]
+    [InlineData("{", false, null, 6112, true)]
     public void Audit_limits_follow_the_settings_of_the_HSM(string audit, bool hasKms, int? days, int mib, bool loses)
     {
         var hsm = new HsmRecord(TestHsm.Hsm, TestHsm.Cluster, "127.0.0.1", "file", "a");
@@ -128,5 +131,27 @@ public sealed class TrailRetentionTests : IAsyncDisposable
 
         Assert.Equal(400, times?.Trail.Days);
         Assert.Null(times?.Audit);
+    }
+
+    [Fact]
+    public async Task Each_cluster_has_its_own_limits_for_audit_logs()
+    {
+        await using var hsms = new ScriptedHsms();
+        var own = hsms.Add().Deployed;
+        hsms.Store(hsms.Stored.With(SharedValue.Kind, new SharedValue("hsm/audit", """{"keepDays":450}""", 1)));
+        var cluster = new DeployedCluster("cluster-zzzzzzzzzzz", "FIPS", default);
+        var other = new HsmRecord(HsmId.New().Value, cluster.Cluster, "127.0.0.2", "file", "a");
+        DeploymentFile.Change(hsms.Layout, all => all with { Clusters = [hsms.Cluster, cluster], Hsms = [own, other] });
+        var audit = Directory.CreateDirectory(LocalLogs.AuditFolder(hsms.Layout, other)).FullName;
+        await File.WriteAllTextAsync(Path.Combine(audit, "hsm.crt"), "", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(hsms.Layout.HsmSettings(other.Id), "{}", TestContext.Current.CancellationToken);
+        var kms = new KmsFiles(hsms.Layout);
+        Directory.CreateDirectory(kms.Folder);
+        kms.Write(new(1, own.Cluster, "kms-a"));
+        var retention = new TrailRetention(hsms.Layout);
+
+        Assert.Equal(450, retention.FindInRepository(own.Cluster)?.Audit?.Days);
+        Assert.Null(retention.FindInRepository(other.Cluster));
+        Assert.False(retention.ReadAuditLimits(other).LosesRecords);
     }
 }

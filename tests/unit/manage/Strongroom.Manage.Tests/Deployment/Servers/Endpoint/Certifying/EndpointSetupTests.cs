@@ -196,6 +196,7 @@ public sealed class EndpointSetupTests : IDisposable
         Assert.Equal(stays, certificate == _files.ReadCertificate());
         Assert.True(IsValidFor(adopted.Address));
         Assert.Contains(adopted.Url, File.ReadAllText(_files.Environment), StringComparison.Ordinal);
+        Assert.Equal(isTrial, _setup.Certify(null).IsOfDrill);
         Assert.False(_setup.Certify("own.example").IsOfDrill);
     }
 
@@ -261,12 +262,13 @@ public sealed class EndpointSetupTests : IDisposable
         _setup.AddNames(["a.example"]);
         _setup.Follow();
         Assert.Equal((true, false), (_files.Read()!.AwaitsCertificate, IsValidFor("a.example")));
-        var records = _files.Records.ReadNewest();
+        var records = Setting.Write(_files.Records.ReadNewest(), Setting.EndpointNames, "b.example");
         _files.Records.Update(local => local with { Committed = records, Home = RecordHome.SharedKms, Revision = 1 });
 
         _setup.Follow();
 
         Assert.Equal((false, true), (_files.Read()!.AwaitsCertificate, IsValidFor("a.example")));
+        Assert.True(IsValidFor("b.example"));
     }
 
     [Fact]
@@ -277,6 +279,7 @@ public sealed class EndpointSetupTests : IDisposable
         var adopted = _setup.Adopt(IPAddress.Any, isTrial: false, out var isWhereItWas);
 
         Assert.Equal((true, $"{_address}"), (isWhereItWas, adopted.Address));
+        Assert.Equal("127.0.0.1", _setup.Adopt(IPAddress.Loopback, isTrial: false, out _).Address);
     }
 
     [Fact]
@@ -344,6 +347,53 @@ public sealed class EndpointSetupTests : IDisposable
 
         var names = _files.Identities.Read().Record.Users.Select(user => user.Name);
         Assert.Equal("admin app", string.Join(' ', names.Order(StringComparer.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(null, false, true)]
+    [InlineData("127.0.0.1", false, true)]
+    [InlineData(null, true, false)]
+    [InlineData("127.0.0.1", true, false)]
+    [InlineData("0.0.0.0", true, true)]
+    public void Adopt_keeps_a_network_address_in_a_trial_only_when_it_is_given(string? given, bool isTrial, bool stays)
+    {
+        // Port 0 is always free.
+        _setup.Run(IPAddress.Any, port: 0);
+
+        var adopted = _setup.Adopt(given is null ? null : IPAddress.Parse(given), isTrial, out var isWhereItWas);
+
+        Assert.Equal((stays, !stays), (isWhereItWas, IPAddress.IsLoopback(adopted.Listens.Address)));
+    }
+
+    [Fact]
+    public void Restored_endpoint_keeps_its_certificate_while_its_CA_is_unknown()
+    {
+        _setup.Run(_address);
+        var before = (_files.ReadAuthority(), _files.ReadCertificate());
+        _files.Records.Change(all => Setting.Write(all, Setting.EndpointAuthority, null));
+
+        _setup.AddNames(["a.example"]);
+        _setup.Adopt(IPAddress.Loopback, isTrial: false, out _);
+        _files.Records.Update(local => local with { Home = RecordHome.SharedKms, Revision = 1 });
+        _setup.Follow();
+
+        Assert.True(_files.Read()!.AwaitsCertificate);
+        Assert.Equal(before, (_files.ReadAuthority(), _files.ReadCertificate()));
+    }
+
+    [Fact]
+    public void Refused_changes_leave_no_settings_for_a_later_endpoint()
+    {
+        _layout.Create();
+        _files.CreateFolder();
+        Assert.Throws<RefusalException>(() => _setup.Certify("a.example"));
+        Assert.Throws<RefusalException>(() => _setup.AllowOrigins(["https://a.example"]));
+
+        _setup.Run(_address);
+        _setup.Follow();
+
+        Assert.Null(_files.Read()!.Names);
+        Assert.Null(_files.Read()!.Origins);
     }
 
     private bool IsValidFor(string host)

@@ -40,8 +40,10 @@ public sealed class KmsEnrolmentTests
     {
         await using var kms = new EnrollingKms();
         kms.Machine.AddEndpoint();
+        var other = new DeployedCluster("cluster-zzzzzzzzzzz", "FIPS", default);
+        DeploymentFile.Change(kms.Machine.Layout, all => all with { Clusters = [other, .. all.Clusters] });
 
-        await kms.RunAsync();
+        await kms.RunInAsync(TestHsm.Cluster);
 
         var name = KmsFiles.NameOf(kms.Files.PrepareIdentity());
         Assert.Equal($"approve EnrolKmsServer {name}; enrol {name}", kms.Site.Calls);
@@ -142,6 +144,43 @@ public sealed class KmsEnrolmentTests
         Assert.True(kms.Files.IsAmong([own]));
     }
 
+    [Fact]
+    public async Task Identity_is_locked_while_it_is_replaced_but_not_while_admins_sign_or_the_KMS_starts()
+    {
+        await using var kms = new EnrollingKms();
+        kms.AddWithdrawn();
+        List<string> locked = [];
+        kms.Site.Meanwhile = () => Note("approve");
+        kms.Site.Hsm.On<ListTokenEpochsRequest, ListTokenEpochsReply>(_ =>
+        {
+            Note("check");
+            return new([new(1, 1, 0, "")]);
+        });
+        kms.Site.Hsm.On<EnrolKmsServerRequest, EnrolKmsServerReply>(_ =>
+        {
+            Note("enrol");
+            return new();
+        });
+        kms.Machine.AnswerKms = _ =>
+        {
+            Note("start");
+            return ScriptedMachine.Healthy with { Unusable = ["a key"] };
+        };
+
+        var checkedKeys = await Assert.ThrowsAsync<RefusalException>(kms.RunAsync);
+
+        Assert.Equal(Problem.KmsKeysMissing, checkedKeys.Problem);
+        Assert.Equal("check check enrol", string.Join(' ', locked));
+
+        void Note(string step)
+        {
+            if (kms.Machine.IsIdentityLocked)
+            {
+                locked.Add(step);
+            }
+        }
+    }
+
     /// <summary>A machine without a KMS, and a cluster that enrols every server.</summary>
     private sealed class EnrollingKms : IAsyncDisposable
     {
@@ -180,7 +219,11 @@ public sealed class KmsEnrolmentTests
             return new("kms-a", Files.PrepareIdentity());
         }
 
-        public Task RunAsync() => new KmsEnrolment(Machine.Layout, () => Task.FromResult(Site.Connect()), ApproveAsync, Machine, Time).RunAsync(null, Cancel);
+        public Task RunAsync() => RunInAsync(null);
+
+        public Task RunInAsync(string? cluster) =>
+            new KmsEnrolment(Machine.Layout, () => Task.FromResult(Site.Connect()), ApproveAsync, Machine, Time)
+                .RunAsync(cluster, Cancel);
 
         public async ValueTask DisposeAsync()
         {

@@ -1,5 +1,7 @@
 using Strongroom.Deployment.Servers.Kms.Enrolling;
 using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Servers.Kms.Enrolling;
 
@@ -10,6 +12,7 @@ public sealed class KmsMachineTests
     {
         await using var hsms = new ScriptedHsms();
         hsms.Add().Stop();
+        hsms.Add().Refuse(Function.GetHsmReport, Ckr.DeviceError, "it fails");
         hsms.Add();
         var knowing = hsms.Add();
         knowing.Report = knowing.Report with
@@ -25,5 +28,19 @@ public sealed class KmsMachineTests
         var servers = await Waiting.ForAsync(() => machine.ListServersAsync(TestContext.Current.CancellationToken), found => found is not null);
 
         Assert.Equal("kms-a kms-b", string.Join(' ', servers!.Order(StringComparer.Ordinal)));
+    }
+
+    [Fact]
+    public async Task Machine_knows_its_cluster_and_the_other_machines_but_no_servers_while_no_HSM_lists_any()
+    {
+        await using var hsms = new ScriptedHsms();
+        hsms.Add();
+        var machine = new KmsMachine(hsms.Layout, hsms.Cluster);
+        Assert.False(machine.HasOtherMachines);
+        Assert.Null(await machine.ListServersAsync(TestContext.Current.CancellationToken));
+
+        hsms.AddRemote();
+
+        Assert.Equal((hsms.Cluster.Cluster, true), (machine.Cluster, machine.HasOtherMachines));
     }
 }

@@ -106,6 +106,7 @@ public sealed class KmsReturnTests : IAsyncDisposable
 
         Assert.Single(_approved);
         Assert.Contains("accepted as they were at sequence 5", _machine.Printed, StringComparison.Ordinal);
+        Assert.Contains(OlderRecords.Describe(OlderAt(5)), _machine.Printed, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -143,6 +144,39 @@ public sealed class KmsReturnTests : IAsyncDisposable
 
         Assert.True(new OlderRecords(folder).WentBack);
         Assert.False(new OlderRecords(new KmsFiles(_machine.Layout).Folder).WentBack);
+    }
+
+    [Theory]
+    [InlineData(true, 70 + 14)]
+    [InlineData(false, 70 + 91)]
+    public async Task Await_starts_its_time_limits_again_after_a_late_approval(bool staysOlder, long seconds)
+    {
+        SetState(ChildState.Waiting, "Starting");
+        _machine.AnswerKms = _ =>
+        {
+            var isOlder = _time.GetTimestamp() >= 70 && (staysOlder || _approved.Count == 0);
+            return ScriptedMachine.Healthy with { Older = isOlder ? OlderAt(5).Encode() : null };
+        };
+
+        await Assert.ThrowsAsync<RefusalException>(() => AwaitAsync(approves: true));
+
+        Assert.Equal(seconds, _time.GetTimestamp());
+    }
+
+    [Fact]
+    public async Task Await_reloads_the_servers_before_the_check_and_again_when_the_KMS_serves()
+    {
+        SetState(ChildState.Running);
+        var before = 0;
+        _machine.AnswerKms = _ =>
+        {
+            before = _machine.Starts;
+            return ScriptedMachine.Healthy;
+        };
+
+        await AwaitAsync(approves: false);
+
+        Assert.Equal((1, 2), (before, _machine.Starts));
     }
 
     private static Acceptance OlderAt(int sequence) => new(new(1, 9), default, new(1, (ulong)sequence), default);

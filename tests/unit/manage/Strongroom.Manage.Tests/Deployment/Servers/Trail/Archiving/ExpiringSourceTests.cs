@@ -67,6 +67,22 @@ public sealed class ExpiringSourceTests : IDisposable
         Assert.Empty(Directory.GetFileSystemEntries(_folder["logs/cluster"]));
     }
 
+    [Fact]
+    public async Task Sizes_count_only_records_and_Delete_keeps_the_certificates_and_the_newest_expired_marks()
+    {
+        await PutAsync(1, "hsm-a.crt", "2030-01-03.0001.jsonl.gz");
+        await PutAsync(1, "2030-01-01.0001.jsonl.gz", "2030-01-01.0001.marks");
+        await PutAsync(1, "2030-01-02.0001.jsonl.gz", "2030-01-02.0001.marks");
+        var source = await ListAsync();
+        Assert.Equal("1 1 1", string.Join(' ', source.Sizes.Select(size => size.Bytes)));
+
+        await source.DeleteAsync(["2030-01-01.0001", "2030-01-02.0001"], Cancel);
+
+        var (pieces, _) = await _store.ListFilesAsync(Source, Cancel);
+        var left = pieces.Select(piece => piece.File).Order(StringComparer.Ordinal);
+        Assert.Equal("2030-01-02.0001.marks 2030-01-03.0001.jsonl.gz hsm-a.crt", string.Join(' ', left));
+    }
+
     private Task<ExpiringSource> ListAsync() => ExpiringSource.ListAsync(_store, Source, Cancel);
 
     private async Task PutAsync(int total, params string[] files)
