@@ -110,10 +110,10 @@ $ openssl pkcs8 -topk8 -iter 1000 -in safe/owner-root.key -passout file:phrase -
 $ export LOCKED="--ceremony locked --ceremony-passphrase-file phrase"
 $ strongroom backup verify --user encrypter --password-file $PASSWORD $LOCKED $ADMINS
 the admins have accepted the copy
-encrypter has encrypted with the cluster's key 0x
-the KMS has used arn:
+encrypter has encrypted with the cluster's key 0x…
+the KMS has used arn:…
 has passed the test
-includes the proof in …/tested-backups/hsm-
+includes the proof in …/tested-backups/hsm-…
 
 # The former repository names the new one, until the backups move back.
 $ mkdir next

@@ -120,7 +120,7 @@ $ sed 's/"kid"/"d": "hiddenpart", "kid"/' keys.json > private.json
 $ strongroom iam oidc-provider create https://ci.test --audience one --keys private.json
 2> The key set contains a private key.
 [exit 1]
-$ cat $SAFE/customerCA.crt $SAFE/zoe.key > both.pem
+$ cat $SAFE/zoe.key $SAFE/customerCA.crt > both.pem
 $ strongroom iam oidc-provider create https://ci.test --audience one --keys keys.json --ca both.pem
 [exit 1]
 $ until strongroom trail list --operation PutOpenIDConnectProvider --json

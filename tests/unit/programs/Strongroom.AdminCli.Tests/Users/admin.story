@@ -111,13 +111,17 @@ $ strongroom quorum set 2 --service cluster $ADMIN
 $ strongroom quorum set 3 --service user $ADMIN
 $ strongroom quorum set 3 --service quorum $ADMIN
 $ strongroom quorum set 2 --service quorum $THREE
+2> increase 'quorum' first, and decrease it last
+[exit 1]
+$ strongroom quorum set 2 --service user $THREE
 $ strongroom quorum show --json
-"user": 3, "cluster": 2, "quorum": 2
+"user": 2, "cluster": 2, "quorum": 3
 $ strongroom quorum set 2 $ADMIN
 2> Request … in $CLUSTER, code
 2> (code {CODE})
 [exit 1]
 $ strongroom approve --key $SAFE/alice.key --reject $CODE
+$ strongroom quorum set 3 --service user $THREE
 $ strongroom quorum set 2 $THREE
 ok all changes need 2 approvals
 $ strongroom admin delete shop $ADMINS

@@ -35,8 +35,8 @@ public sealed class MachineMoveTests
     }
 
     [Theory]
-    [InlineData("127.0.0.1", "192.0.2.2", "192.0.2.2 is not an address of this machine.")]
-    [InlineData("192.0.2.1", "127.0.0.2", "can't reach an HSM on a loopback address")]
+    [InlineData("127.0.0.1", "203.0.113.2", "203.0.113.2 is not an address of this machine.")]
+    [InlineData("203.0.113.1", "127.0.0.2", "can't reach an HSM on a loopback address")]
     public async Task Move_is_refused_when_the_address_is_unusable(string present, string wanted, string cause)
     {
         using var machine = new MachineFolder();
@@ -55,19 +55,19 @@ public sealed class MachineMoveTests
         using var machine = new MachineFolder();
         machine.AddMember();
         machine.List.Keep([MachineFolder.Named('a')]);
-        var move = await ListStepsAsync(machine, "192.0.2.2");
+        var move = await ListStepsAsync(machine, "203.0.113.2");
         await move.RunStepAsync("create-certificate");
 
-        Assert.Equal("192.0.2.2 is not an address of this machine.", await move.ReadRefusalAsync("check-again"));
+        Assert.Equal("203.0.113.2 is not an address of this machine.", await move.ReadRefusalAsync("check-again"));
     }
 
     [Fact]
     public async Task Move_does_not_wait_for_admins_at_an_address_that_is_gone()
     {
         using var machine = new MachineFolder();
-        machine.AddMember("192.0.2.1");
+        machine.AddMember("203.0.113.1");
         machine.List.Keep([MachineFolder.Named('a')]);
-        var move = await ListStepsAsync(machine, "192.0.2.2");
+        var move = await ListStepsAsync(machine, "203.0.113.2");
         await move.RunStepAsync("create-certificate");
 
         Assert.StartsWith("check the address, check-again, move-member, ", await move.ListPendingAsync());

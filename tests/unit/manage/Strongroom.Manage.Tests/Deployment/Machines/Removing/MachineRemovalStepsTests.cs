@@ -36,12 +36,11 @@ public sealed class MachineRemovalStepsTests(TestHsm hsm)
         var repeated = await BeginAsync(cluster, "b c");
         Assert.False(await repeated[RemoveMembers].IsDone!(Cancel));
 
-        // That run has not treated c as stolen.
-        cluster.List.Change(cluster.All[1], machine => machine with { IsStolen = true });
+        // That run has not treated c as stolen, and the step that marks b is left out.
         var progress = new ChosenSteps("find the machines");
         var theft = new MachineRemoval(cluster.Layout, ["b", "c"], progress, TimeProvider.System) { IsStolen = true };
         var late = await Assert.ThrowsAsync<RefusalException>(() => theft.RunAsync(Cancel));
-        Assert.StartsWith("Login tickets may still be valid, because the HSMs of c may", late.Message);
+        Assert.StartsWith("Login tickets may still be valid, because the HSMs of b and c may", late.Message);
     }
 
     [Theory]

@@ -440,8 +440,10 @@ public sealed class JobRunTests : IAsyncDisposable
         foreach (var error in errors)
         {
             var job = OpenReceiver(hsm);
+            Put(PartOf(job, hsm) with { State = PartState.Waiting, Cause = "" });
 
-            Assert.True(await StepAsync(job, () => throw error, Cancel));
+            // A process that another test starts can still share the lock of the step before.
+            await Waiting.UntilAsync(() => StepAsync(job, () => throw error, Cancel));
 
             Assert.Equal((PartState.Failed, 2000), (PartOf(job, hsm).State, PartOf(job, hsm).Cause.Length));
         }
