@@ -59,6 +59,8 @@ public sealed class ApplicationListTests : IDisposable
         Assert.Equal((true, false), (ConsoleAccess.HasPassword(records, id), ConsoleAccess.HasPassword(revoked, id)));
         Assert.False(ConsoleAccess.IsRevoked(records, id, Now));
         Assert.True(ConsoleAccess.IsRevoked(revoked, id, Now));
+        Assert.True(ConsoleAccess.IsRevoked(revoked, id, Now.AddMilliseconds(900)));
+        Assert.False(ConsoleAccess.IsRevoked(revoked, id, Now.AddMilliseconds(1100)));
         Assert.False(ConsoleAccess.IsRevoked(revoked, id, Now.AddSeconds(2)));
         Assert.False(ConsoleAccess.IsRevoked(revoked, "AIDAOTHER", Now));
     }

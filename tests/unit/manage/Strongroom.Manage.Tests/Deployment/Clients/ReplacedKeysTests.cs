@@ -1,6 +1,7 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Machines;
@@ -31,6 +32,12 @@ public sealed class ReplacedKeysTests : IDisposable
         files.Identities.Change(record => ApplicationPolicy.WithUser(record, "web", rotation.AddDays(-1)));
         AddKey(files, "old", rotation.AddDays(-1));
         AddKey(files, "new", rotation);
+        files.Identities.Change(record =>
+        {
+            record = ApplicationPolicy.WithUser(record, "other", rotation.AddDays(-1));
+            var unused = new AccessKey(IdOf("other"), new('s', 40), rotation.AddDays(-1));
+            return record.WithKey(ApplicationPolicy.FindUser(record, "other")!, unused);
+        });
         var replaced = new ReplacedKeys(layout, TimeProvider.System);
         replaced.Add(IdOf("old"), rotation.AddDays(1));
 
@@ -118,6 +125,19 @@ public sealed class ReplacedKeysTests : IDisposable
             var time = DateTimeOffset.UtcNow.AddHours(hour - hours[0]);
             return new(address, MachinePort.Port, certificate, key) { Answer = (200, $"\"{time:O}\"") };
         }
+    }
+
+    [Fact]
+    public async Task Round_survives_damaged_records()
+    {
+        var layout = new Layout(_folder.Path);
+        new EndpointSetup(layout, TimeProvider.System).Run(IPAddress.Loopback);
+        var cancel = TestContext.Current.CancellationToken;
+        var records = Path.Combine(new EndpointFiles(layout).Folder, DeploymentRecords.FileName);
+        await File.WriteAllTextAsync(records, "damaged", cancel);
+        await Waiting.UntilAsync(() => new EndpointFiles(layout).Records.TryReadLocal() is null);
+
+        await EndDueAsync(new ReplacedKeys(layout, new TestClock()), cancel);
     }
 
     // The loop that calls this method pauses in real time.

@@ -1,8 +1,14 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Metrics;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters;
@@ -90,6 +96,11 @@ public sealed class ClusterControlTests
         Assert.Empty(clusters.Hsms(clusters.Find("cluster-zzzzzzzzzzz")));
         Assert.Contains("it has: ", Assert.Throws<RefusalException>(() => clusters.Find("cluster-yyyyyyyyyyy")).Message);
         Assert.Equal("FIPS", clusters.Adopt("cluster-zzzzzzzzzzz", "NON_FIPS", new TestClock()).Mode);
+        var clock = new TestClock();
+        var adopted = clusters.Adopt("cluster-yyyyyyyyyyy", "FIPS", clock);
+        var created = ClusterControl.New("FIPS", clock);
+        Assert.Equal(("cluster-yyyyyyyyyyy", "FIPS", clock.Now), (adopted.Cluster, adopted.Mode, adopted.Created));
+        Assert.Equal(("FIPS", clock.Now), (created.Mode, created.Created));
     }
 
     [Fact]
@@ -149,6 +160,11 @@ public sealed class ClusterControlTests
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => clusters.CreateClusterAsync(machine.Cluster, Cancel));
         Assert.Equal((Problem.NoHsm, MachineFolder.ClusterName), (refusal.Problem, refusal.Subject));
         Assert.Equal(CloudHsmState.Uninitialized, (await clusters.DescribeAsync(machine.Cluster, Cancel)).State);
+        refusal = await Assert.ThrowsAsync<RefusalException>(() =>
+            clusters.GetCertificatesAsync(machine.Cluster, Cancel)
+        );
+        Assert.Equal((Problem.NoHsm, MachineFolder.ClusterName), (refusal.Problem, refusal.Subject));
+        Assert.EndsWith("has no HSM.", refusal.Message);
 
         machine.AddHsm();
         Assert.Equal("file", clusters.RootOfTrust(machine.Cluster));
@@ -174,6 +190,8 @@ public sealed class ClusterControlTests
         Assert.NotEqual("", remote.Cause);
         Assert.Equal("127.0.0.9:2223", $"{hsms[0]}");
         Assert.Equal("anchor", await File.ReadAllTextAsync(clusters.TrustAnchorFile(machine.Cluster), Cancel));
+        machine.Stop(clusters.Hsms(machine.Cluster)[0].Hsm);
+        Assert.Equal("anchor", (await clusters.FindCertificatesAsync(machine.Cluster, Cancel)).TrustAnchor);
     }
 
     [Fact]
@@ -192,5 +210,130 @@ public sealed class ClusterControlTests
         hsm.On((AcceptStoreAndWaiveRequest asked) => new AcceptStoreAndWaiveReply((ulong)asked.Words.Length, 0, 0));
         var waived = await clusters.AcceptStoreAsync(hsm.Deployed, admins, Cancel, waivesFipsProvider: true);
         Assert.Equal(2UL, waived.Epoch);
+        hsm.On((AcceptStoreRequest asked) => new AcceptStoreReply((ulong)asked.Words.Length, 0, 0));
+        Assert.Equal(2UL, (await clusters.AcceptStoreAsync(hsm.Deployed, admins, Cancel)).Epoch);
+    }
+
+    [Fact]
+    public async Task Description_says_why_an_HSM_does_not_serve()
+    {
+        await using var machine = new ScriptedHsms();
+        var created = new TestClock().Now;
+        machine.Folder.Save(machine.Cluster with { Created = created });
+        machine.Add().Stop();
+        var hsm = machine.Add();
+        var reply = new DescribeHsmReply(hsm.Name, "", (ulong)HsmState.Sealed, "waits", "file", "", 0, 0, 0, []);
+        hsm.On((DescribeHsmRequest _) => reply);
+        machine.AddRemote();
+        var clusters = new ClusterControl(machine.Layout);
+
+        var described = await clusters.DescribeAsync(machine.Cluster, Cancel);
+        var remote = Assert.Single(await clusters.DescribeElsewhereAsync(machine.Cluster, Cancel));
+
+        Assert.Equal((created, CloudHsmState.Degraded), (described.Created, described.Hsms[0].State));
+        Assert.StartsWith("no HSM answers at", described.Hsms[0].Cause);
+        Assert.Equal("waits", described.Hsms[1].Cause);
+        Assert.StartsWith("no HSM answers at", remote.Cause);
+    }
+
+    [Fact]
+    public async Task Certificates_come_from_an_HSM_that_serves()
+    {
+        await using var machine = new ScriptedHsms();
+        machine.Add().Stop();
+        machine.Add().On((GetCertificatesRequest _) => new GetCertificatesReply("", "", "", "", "leaf", "anchor"));
+
+        var certificates = await new ClusterControl(machine.Layout).GetCertificatesAsync(machine.Cluster, Cancel);
+
+        Assert.Equal("anchor", certificates.TrustAnchor);
+    }
+
+    [Fact]
+    public async Task Busy_HSM_is_asked_again_only_with_liveness()
+    {
+        await using var machine = new ScriptedHsms();
+        machine.Add().Enter(HsmState.Sealed);
+        var busy = machine.Add();
+        var reply = new DescribeHsmReply(busy.Name, "", (ulong)HsmState.Active, "", "file", "", 0, 0, 0, []);
+        var toMiss = 0;
+        busy.On((DescribeHsmRequest _) => AnswerOrMiss(reply));
+        var report = new GetHsmReportReply(HsmReport.Format, busy.Report.Encode());
+        busy.On((GetHsmReportRequest _) => AnswerOrMiss(report));
+        var hasty = new ClusterControl(machine.Layout);
+        var patient = new ClusterControl(machine.Layout) { Liveness = new(new ScriptedServingHsm.SkippingClock()) };
+
+        toMiss = 1;
+        Assert.NotEqual(busy.Name, (await hasty.ServingHsmAsync(machine.Cluster, null, Cancel)).Hsm);
+        toMiss = 2;
+        Assert.Equal(busy.Name, (await patient.ServingHsmAsync(machine.Cluster, null, Cancel)).Hsm);
+        toMiss = 2;
+        Assert.Equal(busy.Report.Version, (await patient.ReportAsync(busy.Deployed, Cancel)).Version);
+
+        // The exception closes the connection without an answer.
+        T AnswerOrMiss<T>(T answer) => Interlocked.Decrement(ref toMiss) < 0 ? answer : throw new IOException("busy");
+    }
+
+    [Fact]
+    public async Task Report_comes_from_the_description_only_when_the_HSM_has_no_report_in_this_format()
+    {
+        await using var machine = new ScriptedHsms();
+        var hsm = machine.Add();
+        var clusters = new ClusterControl(machine.Layout);
+
+        hsm.On((GetHsmReportRequest _) => new GetHsmReportReply(HsmReport.Format + 1, "later"u8.ToArray()));
+        Assert.Equal((ulong)HsmState.Active, (await clusters.ReportAsync(hsm.Deployed, Cancel)).State);
+        hsm.Refuse(Function.GetHsmReport, Ckr.FunctionNotSupported, "unknown");
+        Assert.Equal((ulong)HsmState.Active, (await clusters.ReportAsync(hsm.Deployed, Cancel)).State);
+        hsm.Refuse(Function.GetHsmReport, Ckr.DeviceError, "broken");
+        await Assert.ThrowsAsync<HsmRefusedException>(() => clusters.ReportAsync(hsm.Deployed, Cancel));
+    }
+
+    [Fact]
+    public async Task Only_an_active_cluster_in_etcd_is_asked_for_its_HSMs_on_other_machines()
+    {
+        await using var site = new ScriptedServingHsm();
+        var settings = site.Layout.HsmSettings(site.Hsm.Deployed.Id);
+        await File.WriteAllTextAsync(settings, """{"store": "etcd://unused"}""", Cancel);
+        var clusters = new ClusterControl(site.Layout);
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => clusters.DescribeAsync(site.Cluster, Cancel));
+        Assert.Contains("does not say which HSMs it has on other machines", refusal.Message);
+
+        site.Hsm.Enter(HsmState.Sealed);
+        Assert.Single((await clusters.DescribeAsync(site.Cluster, Cancel)).Hsms);
+
+        site.Hsm.Enter(HsmState.Active);
+        WireHsmPlace[] own = [new(site.Hsm.Name, $"{site.EndPoint.Address}", 2223, "a")];
+        site.Hsm.On((ListHsmsRequest _) => new ListHsmsReply(own));
+        Assert.Single((await clusters.DescribeAsync(site.Cluster, Cancel)).Hsms);
+    }
+
+    [Fact]
+    public async Task Clients_get_the_client_certificate_even_when_it_is_configured_later()
+    {
+        await using var site = new ScriptedServingHsm();
+        var clusters = new ClusterControl(site.Layout);
+        var before = await clusters.ClientOptionsAsync(site.Cluster, Cancel);
+        using var issuer = new TestAuthority("issuer");
+        using var certificate = issuer.IssueServer(IPAddress.Loopback);
+        using ECDsa key = certificate.GetECDsaPrivateKey()!;
+        var both = site.Folder.PathOf("client.pem");
+        var pem = $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
+        await File.WriteAllTextAsync(both, pem, Cancel);
+        ClientConfiguration.Hsm[] hsms = [new($"{site.EndPoint.Address}", site.EndPoint.Port)];
+        var ca = clusters.TrustAnchorFile(site.Cluster);
+        var entry = new ClientConfiguration.Cluster(site.Cluster.Cluster, "hsm1", ca, ScriptedServingHsm.Key, hsms)
+        {
+            ClientCertPath = both,
+            ClientKeyPath = both,
+        };
+        new ClientConfiguration([entry], new(site.Folder.PathOf("log"), "info")).Write(site.Layout);
+
+        var after = await clusters.ClientOptionsAsync(site.Cluster, Cancel);
+
+        Assert.Null(before.ClientCertificate);
+        Assert.Equal(certificate.Thumbprint, before.ReadClientCertificate!()?.TargetCertificate.Thumbprint);
+        Assert.Equal(certificate.Thumbprint, after.ClientCertificate?.TargetCertificate.Thumbprint);
+        Assert.Equal((MachineFolder.ClusterName, "strongroom"), ($"{after.ClusterId}", $"{after.Application}"));
     }
 }

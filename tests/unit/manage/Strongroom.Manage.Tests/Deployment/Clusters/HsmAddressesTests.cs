@@ -1,10 +1,10 @@
 using System.Net;
-using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Manage.Tests.Deployment.Processes;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters;
@@ -116,15 +116,42 @@ public sealed class HsmAddressesTests : IDisposable
         HsmSettings.WriteAddress(machine.Layout, stopped.Deployed.Id, IPAddress.Parse("127.0.0.6"));
         HsmSettings.WriteAddress(machine.Layout, moved.Deployed.Id, IPAddress.Parse("127.0.0.7"));
         using var stop = new CancellationTokenSource();
+        var log = new LoggedLines();
 
-        var following = new HsmAddresses(machine.Layout).RunAsync(NullLogger.Instance, stop.Token);
+        var following = new HsmAddresses(machine.Layout).RunAsync(log, stop.Token);
         await Waiting.UntilAsync(() => following.IsCompleted || Addresses() != "127.0.0.1 127.0.0.1");
         await stop.CancelAsync();
         await following;
 
         Assert.Equal("127.0.0.1 127.0.0.5", Addresses());
+        Assert.StartsWith($"{moved.Name} serves at 127.0.0.5 now", Assert.Single(log.Lines));
 
         string Addresses() => string.Join(' ', DeploymentFile.Read(machine.Layout).Hsms.Select(hsm => hsm.Address));
+    }
+
+    [Fact]
+    public async Task Loop_logs_a_damaged_deployment_file_and_survives_it()
+    {
+        await File.WriteAllTextAsync(Layout.DeploymentFile, "{", TestContext.Current.CancellationToken);
+        using var stop = new CancellationTokenSource();
+        var log = new LoggedLines();
+
+        var following = new HsmAddresses(Layout).RunAsync(log, stop.Token);
+        await stop.CancelAsync();
+        await following;
+
+        Assert.Contains(Layout.DeploymentFile, log.Lines.First());
+    }
+
+    [Fact]
+    public void Move_is_not_recorded_until_the_clients_have_it()
+    {
+        File.WriteAllText(ClientConfiguration.PathIn(Layout), "{");
+        var serving = new Dictionary<string, string> { [First] = "127.0.0.5" };
+
+        Assert.ThrowsAny<Exception>(() => new HsmAddresses(Layout).Follow(serving));
+
+        Assert.Equal("127.0.0.1", DeploymentFile.Read(Layout).Hsms[0].Address);
     }
 
     public void Dispose() => _folder.Dispose();

@@ -18,6 +18,7 @@ public sealed class EndpointTrialTests
     [Theory]
     [InlineData(Accepted, null)]
     [InlineData("<Error><Code>SignatureDoesNotMatch</Code><Message>wrong clock</Message></Error>", "wrong clock")]
+    [InlineData("<Error><Message>first&#10;second</Message></Error>", "first?second")]
     [InlineData("a proxy's page", "HTTP status 200")]
     public async Task Run_returns_a_failure_that_does_not_prove_a_stale_bundle(string answer, string? failure)
     {
@@ -38,6 +39,7 @@ public sealed class EndpointTrialTests
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => RunAsync(server, isRepair: false));
 
         Assert.StartsWith("The bundle is stale", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(BundleInstallation.NewCredentials, refusal.Remedy);
         Assert.StartsWith("the key AKIAEXAMPLE is stale", await RunAsync(server, isRepair: true), StringComparison.Ordinal);
     }
 
@@ -82,9 +84,25 @@ public sealed class EndpointTrialTests
             }
             catch (RefusalException refusal)
             {
+                Assert.Equal(Bundle.Renewal, refusal.Remedy);
                 return refusal.Message;
             }
         }
+    }
+
+    [Fact]
+    public async Task Run_does_not_blame_the_certificate_for_a_broken_connection()
+    {
+        await using var server = await ScriptedServer.StartAsync(context =>
+        {
+            context.Abort();
+            return Task.CompletedTask;
+        });
+
+        var failure = await RunAsync(server, isRepair: false);
+
+        Assert.NotNull(failure);
+        Assert.DoesNotContain("certificate", failure, StringComparison.Ordinal);
     }
 
     private Task<string?> RunAsync(ScriptedServer server, bool isRepair, string? authority = null)

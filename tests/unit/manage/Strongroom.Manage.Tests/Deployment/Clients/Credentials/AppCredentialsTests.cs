@@ -1,15 +1,19 @@
 using System.Text;
+using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Deployment.Clients.Credentials;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Machines;
+using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Clusters;
 using Strongroom.Manage.Tests.Deployment.Machines;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
+using Role = Strongroom.Wire.Role;
 
 namespace Strongroom.Manage.Tests.Deployment.Clients.Credentials;
 
@@ -61,6 +65,7 @@ public sealed class AppCredentialsTests : ApplicationSite
             Issued = Start,
         };
         Assert.Equal(expected, bundle);
+        Assert.Equal(Start, key.Created);
         Assert.Equal($"{Site.EndPoint}", Assert.Single(bundle.Hsms));
         Assert.Matches("^shop:[a-zA-Z2-9]{16}$", _pin);
         Assert.Contains("""["alias/shop", "alias/shop/*"]""", Assert.Single(user.Policies).Document);
@@ -319,6 +324,130 @@ public sealed class AppCredentialsTests : ApplicationSite
         await Assert.ThrowsAsync<RefusalException>(() => KmsOnly.CreateAsync("shop", Out, Cancel));
 
         Assert.Null(Kms.Find("shop"));
+    }
+
+    [Fact]
+    public async Task Draft_is_locked_while_the_command_waits_for_admins()
+    {
+        var isLocked = false;
+        Site.Meanwhile = () =>
+        {
+            using var free = FileLock.TryTake(Out + ".new.lock");
+            isLocked = free is null;
+        };
+
+        await WithAdmin.CreateAsync("shop", Out, Cancel);
+
+        Assert.True(isLocked);
+    }
+
+    [Fact]
+    public void Damaged_draft_counts_as_half_done()
+    {
+        File.WriteAllText(Out + ".new", "{");
+
+        Assert.True(WithAdmin.IsHalfDone("shop", Out));
+    }
+
+    [Fact]
+    public async Task Create_without_an_admin_refuses_the_name_of_a_crypto_user()
+    {
+        Kms.Create();
+        Site.AddUser("shop");
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => KmsOnly.CreateAsync("shop", Out, Cancel));
+
+        Assert.Equal("There is already a user shop.", refusal.Message);
+        Assert.Null(Kms.Find("shop"));
+    }
+
+    [Fact]
+    public async Task Create_gives_no_access_key_to_an_IAM_user_that_another_command_has_just_added()
+    {
+        Kms.Create();
+        Site.Hsm.On<CreateUserRequest, CreateUserReply>(_ =>
+        {
+            Kms.AddUser("shop");
+            return new();
+        });
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => WithAdmin.CreateAsync("shop", Out, Cancel));
+
+        Assert.Equal(("There is already a user shop.", ""), (refusal.Message, Kms.KeysOf("shop")));
+        Assert.True(WithAdmin.IsHalfDone("shop", Out));
+    }
+
+    [Fact]
+    public async Task Rotation_without_a_crypto_user_passes_on_the_refusal_of_the_access_key()
+    {
+        Kms.Create();
+        Kms.AddUser("shop");
+        Kms.AddKey("shop", "old");
+        var certificates = await new ClusterControl(Site.Layout).GetCertificatesAsync(Site.Cluster, Cancel);
+
+        // The second request is for the bundle, and follows the check of the number of keys.
+        var requests = 0;
+        Site.Hsm.On<GetCertificatesRequest, GetCertificatesReply>(_ =>
+        {
+            if (Interlocked.Increment(ref requests) == 2)
+            {
+                Kms.AddKey("shop", "second");
+            }
+
+            return certificates;
+        });
+
+        var error = await Assert.ThrowsAsync<IdentityException>(() => KmsOnly.RotateAsync("shop", Out, Hour, Cancel));
+
+        Assert.StartsWith("shop already has 2 access keys", error.Message);
+        Assert.False(File.Exists(Out));
+    }
+
+    [Fact]
+    public async Task Rotation_reports_no_overlap_when_no_former_credential_works()
+    {
+        Site.AddUser("shop");
+
+        Assert.Equal((Start, Start), await WithAdmin.RotateAsync("shop", Out, Hour, Cancel));
+    }
+
+    [Fact]
+    public async Task Rotation_takes_its_times_from_the_clocks_of_most_machines()
+    {
+        Kms.Create();
+        var own = MachineFolder.Named('a') with { Address = $"{Site.EndPoint.Address}" };
+        List<Machine> machines = [own];
+        var ahead = $"\"{DateTimeOffset.UtcNow.AddDays(2):O}\"";
+        await using var second = AddMachine("b");
+        await using var third = AddMachine("c");
+        Site.Folder.AddMember(own.Address);
+        Site.Folder.List.Keep([.. machines]);
+        var attempts = 0;
+
+        // A busy machine can miss an answer, and then decides without that clock.
+        await Waiting.UntilAsync(async () =>
+        {
+            attempts++;
+            var name = $"shop{attempts}";
+            var file = Site.Folder.PathOf(name);
+            Kms.AddUser(name);
+            Kms.AddKey(name, KeyName());
+            return await Record.ExceptionAsync(() => KmsOnly.RotateAsync(name, file, Hour, Cancel)) is null
+                && Bundle.Read(file).Issued > Start.AddDays(1);
+        });
+
+        var end = ReplacedKeys.EndOf(Kms.Records, ScriptedKms.IdOf(KeyName()));
+        Assert.InRange(end.GetValueOrDefault(), Start.AddDays(2), Start.AddDays(2) + Hour);
+
+        string KeyName() => $"old{attempts}x";
+
+        ScriptedPort AddMachine(string name)
+        {
+            var address = TestHsm.RandomLoopback();
+            var (key, certificate) = MemberFiles.Generate(name, address);
+            machines.Add(own with { Name = name, Address = $"{address}", Certificate = certificate });
+            return new(address, MachinePort.Port, certificate, key) { Answer = (200, ahead) };
+        }
     }
 
     private void AddShop()

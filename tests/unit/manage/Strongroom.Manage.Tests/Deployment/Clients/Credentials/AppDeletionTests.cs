@@ -124,6 +124,59 @@ public sealed class AppDeletionTests : ApplicationSite
         Assert.Equal("approve DeleteUser shop CryptoUser", Site.Calls);
     }
 
+    [Theory]
+    [InlineData("first late", "confirm first, late / ; ")]
+    [InlineData("first", "")]
+    public async Task Only_a_further_loss_is_confirmed_after_the_wait(string keys, string question)
+    {
+        Kms.Create();
+        Kms.AddUser("shop");
+        Kms.Keys = [ScriptedKms.Key("first"), ScriptedKms.Key("gone")];
+        Site.Meanwhile = () => Kms.Keys = [.. keys.Split(' ').Select(arn => ScriptedKms.Key(arn))];
+
+        await DeleteAsync(null);
+
+        Assert.Equal(
+            $"confirm first, gone / ; approve DeleteUser shop CryptoUser; {question}delete shop CryptoUser",
+            Site.Calls
+        );
+    }
+
+    [Fact]
+    public async Task Refusal_names_no_loss_when_all_keys_are_shared()
+    {
+        _keys = [new(2, "b"u8.ToArray(), "shop", 1)];
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => DeleteAsync(null));
+
+        Assert.EndsWith("shop owns 1 of the cluster's keys and other objects.", refusal.Message);
+        Assert.EndsWith("Or first delete them as shop.", refusal.Remedy);
+    }
+
+    [Fact]
+    public async Task Unknown_new_owner_is_refused_with_the_command_that_lists_the_users()
+    {
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => DeleteAsync("nobody"));
+
+        Assert.Contains(" user list --dir ", refusal.Remedy);
+    }
+
+    [Fact]
+    public async Task Deletion_finishes_when_another_command_has_just_deleted_the_IAM_user()
+    {
+        Kms.Create();
+        Kms.AddUser("shop");
+        Site.Hsm.On<DeleteUserRequest, DeleteUserReply>(_ =>
+        {
+            Kms.DeleteUser("shop");
+            return new();
+        });
+
+        await DeleteAsync(null);
+
+        Assert.Equal(RevocationMark.Renewed, Applications.FindRevocation("shop")?.Stage);
+    }
+
     private async Task DeleteAsync(string? newOwner)
     {
         var deletion = new AppDeletion(Site.Layout, Site.Cluster, Site.Folder, Site.Time)

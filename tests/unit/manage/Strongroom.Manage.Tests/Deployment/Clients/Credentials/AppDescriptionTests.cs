@@ -51,6 +51,9 @@ public sealed class AppDescriptionTests : ApplicationSite
         Kms.AddKey("shop", "disabled", isDisabled: true);
         Kms.AddUserWithEverything("admin");
         Kms.AddUser("web");
+        var credentials = Description.OfIamUser(Kms.Find("shop")!, Kms.Records);
+        var disabled = Assert.Single(credentials, key => key.State == "disabled");
+        Assert.Equal(ScriptedKms.IdOf("disabled"), disabled.Name);
         var inRecords = $"the access key {ScriptedKms.IdOf("shop")}, the Vault token shop-token, the console password shop";
 
         Assert.Equal($"{inRecords}, the KMIP client shop-client", await Description.NameOthersAsync(Applications, "shop", Cancel));
@@ -120,5 +123,32 @@ public sealed class AppDescriptionTests : ApplicationSite
         Kms.Answer = ScriptedKms.EmptyReport with { Failure = failure };
 
         Assert.Equal(message, (await Assert.ThrowsAsync<RefusalException>(() => Description.AskKmsAsync(new("id"), Cancel))).Message);
+    }
+
+    [Theory]
+    [InlineData(null, " upgrade --dir ")]
+    [InlineData("it is starting.", " status --dir ")]
+    public async Task KMS_without_a_report_is_refused_with_the_next_command(string? failure, string command)
+    {
+        Kms.Answer = ScriptedKms.EmptyReport with { Failure = failure };
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Description.AskKmsAsync(new("id"), Cancel));
+
+        Assert.Contains(command, refusal.Remedy);
+    }
+
+    [Fact]
+    public async Task Nothing_is_named_from_the_KMS_of_another_cluster_and_no_key_while_it_is_stopped()
+    {
+        Kms.Create();
+        Kms.AddUserWithEverything("shop");
+        Kms.Keys = [ScriptedKms.Key("key")];
+        var other = new ApplicationList(Site.Layout, Site.Cluster with { Cluster = "cluster-zzzzzzzzzzz" });
+
+        Assert.Null(await Description.NameOthersAsync(other, "shop", Cancel));
+        Assert.Null(await Description.NameKeysAsync(other, "shop", Cancel));
+
+        Kms.Stop();
+        Assert.Null(await Description.NameKeysAsync(Applications, "shop", Cancel));
     }
 }

@@ -1,6 +1,10 @@
+using System.Text;
+using Strongroom.Aws.Records;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clients.Credentials;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Manage.Tests.Deployment.Clusters;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -10,6 +14,7 @@ public sealed class AppRevocationTests : ApplicationSite
 {
     private const string Plain = "approve ChangePassword shop CryptoUser; change shop CryptoUser False False";
 
+    private readonly HashSet<string> _passwords = [];
     private bool _isApproverNeeded;
 
     public AppRevocationTests()
@@ -65,6 +70,7 @@ public sealed class AppRevocationTests : ApplicationSite
             await RefusalAsync()
         );
         Assert.Equal("shop has no access key or Vault token\nended the password and the logins of the crypto-user shop", Site.Printed);
+        Assert.Equal(TimeSpan.FromSeconds(1), Site.Time.Passed);
         Assert.Equal(RevocationMark.Begun, Applications.FindRevocation("shop")?.Stage);
     }
 
@@ -99,6 +105,8 @@ public sealed class AppRevocationTests : ApplicationSite
             Site.Calls
         );
         Assert.Contains("Somebody has registered a key for shop meanwhile", Site.Printed);
+        Assert.Equal(2, _passwords.Count);
+        Assert.All(_passwords, password => Assert.Matches("^[a-zA-Z2-9]{16}$", password));
     }
 
     [Fact]
@@ -175,6 +183,123 @@ public sealed class AppRevocationTests : ApplicationSite
         Assert.StartsWith("shop is not fully revoked. Its password may still work:", await RefusalAsync());
     }
 
+    [Fact]
+    public async Task Access_keys_end_although_the_HSM_is_stopped()
+    {
+        Kms.Create();
+        Kms.AddUserWithEverything("Shop");
+        Site.Hsm.Stop();
+
+        Assert.StartsWith("shop is not fully revoked. Its password may still work:", await RefusalAsync());
+        Assert.Equal(("found Shop", ""), (Site.Calls, Kms.CredentialsOf(Kms.Find("shop")!)));
+        Assert.Equal(RevocationMark.Begun, Applications.FindRevocation("shop")?.Stage);
+    }
+
+    [Fact]
+    public async Task Password_ends_although_the_records_are_damaged()
+    {
+        Kms.Create();
+        Site.AddUser("shop");
+        var records = Path.Combine(new EndpointFiles(Site.Layout).Folder, DeploymentRecords.FileName);
+        await File.WriteAllTextAsync(records, "damaged", Cancel);
+
+        var refusal = await RefusalAsync();
+
+        Assert.StartsWith("shop is not fully revoked. Its access keys, Vault tokens and KMIP clients may", refusal);
+        Assert.DoesNotContain("unfinished bundles", refusal);
+        Assert.Equal($"found shop; {Plain}", Site.Calls);
+    }
+
+    [Fact]
+    public async Task Revocation_covers_an_IAM_user_and_bundles_from_the_time_of_the_wait()
+    {
+        Kms.Create();
+        Site.AddUser("shop");
+        Site.Meanwhile = () =>
+        {
+            Kms.AddUserWithEverything("shop");
+            Site.Time.Pass(TimeSpan.FromHours(1));
+        };
+
+        await RevokeAsync();
+
+        Assert.Equal("", Kms.CredentialsOf(Kms.Find("shop")!));
+        Assert.Empty(Kms.Clients);
+        Assert.Equal(Start.AddHours(1).AddSeconds(1), Applications.FindRevocation("shop")?.PasswordEnded);
+    }
+
+    [Fact]
+    public async Task Revocation_reports_each_step_once_and_ignores_an_auditor_with_the_same_name()
+    {
+        Kms.Create();
+        Kms.AddUser("shop");
+        Site.AddUser("shop", Role.Auditor, multiFactor: true);
+        Site.AddUser("shop");
+
+        await RevokeAsync();
+
+        Assert.Equal($"found shop; {Plain}", Site.Calls);
+        Assert.EndsWith("Vault token\nended the password and the logins of the crypto-user shop", Site.Printed);
+    }
+
+    [Fact]
+    public async Task Revocation_writes_no_records_without_a_KMS()
+    {
+        Site.AddUser("shop");
+
+        await RevokeAsync();
+
+        Assert.False(File.Exists(Path.Combine(new EndpointFiles(Site.Layout).Folder, DeploymentRecords.FileName)));
+    }
+
+    [Fact]
+    public async Task Needed_approver_loses_its_second_factor()
+    {
+        Site.AddUser("shop", approves: true, multiFactor: true);
+        _isApproverNeeded = true;
+        Site.Meanwhile = () => Site.Users[0] = Site.Users[0] with { MultiFactor = false };
+
+        await RefusalAsync();
+
+        Assert.EndsWith("and remove the second factor CryptoUser; change shop CryptoUser False True", Site.Calls);
+    }
+
+    [Fact]
+    public async Task Approver_does_not_keep_its_key_because_of_another_failure()
+    {
+        Site.AddUser("shop", approves: true);
+        Site.Hsm.Refuse(Function.ChangePassword, Ckr.DeviceError, "no");
+
+        await Assert.ThrowsAsync<HsmRefusedException>(RevokeAsync);
+
+        Assert.Equal("found shop; approve ChangePassword shop, and remove the approval key CryptoUser", Site.Calls);
+    }
+
+    [Fact]
+    public async Task Each_HSM_is_asked_at_its_own_address_unless_the_cluster_has_no_such_setting()
+    {
+        await using var other = new ScriptedServingHsm();
+        other.Hsm.Refuse(Function.ListUsers, Ckr.DeviceError, "cut off");
+        WireHsmPlace[] places =
+        [
+            new(Site.Hsm.Name, $"{Site.EndPoint.Address}", 2223, "a"),
+            new(other.Hsm.Name, $"{other.EndPoint.Address}", 2223, "b"),
+        ];
+        Site.Hsm.On((ListHsmsRequest _) => new ListHsmsReply(places));
+        Site.Hsm.On((ListSettingsRequest _) => new ListSettingsReply([new("other", "9h")]));
+        await RevocationDelay.RequireAllHsmsAsync(Site.Admin, Cancel);
+        Site.Hsm.On((ListSettingsRequest _) => new ListSettingsReply([new("revocation-within", "5m")]));
+
+        // A busy machine can miss the answer of the first HSM.
+        var expected = $"the HSM at {other.EndPoint.Address} does not answer";
+        var failure = await Waiting.ForAsync(AskAsync, error => error?.InnerException is not HsmUnreachableException);
+
+        Assert.StartsWith(expected, Assert.IsType<RefusalException>(failure).Message);
+
+        async Task<Exception?> AskAsync() =>
+            await Record.ExceptionAsync(() => RevocationDelay.RequireAllHsmsAsync(Site.Admin, Cancel));
+    }
+
     private ChangePasswordReply ChangePassword(ChangePasswordRequest request)
     {
         if (_isApproverNeeded && request.WithdrawApprovals)
@@ -182,6 +307,7 @@ public sealed class AppRevocationTests : ApplicationSite
             throw new HsmRefusedException("", Ckr.ActionProhibited, "a key needs this approver");
         }
 
+        _passwords.Add(Encoding.UTF8.GetString(request.Password.Span));
         Site.Note($"change {request.Name} {(Role)request.Role} {request.WithdrawApprovals} {request.WithdrawMultiFactor}");
         return new();
     }

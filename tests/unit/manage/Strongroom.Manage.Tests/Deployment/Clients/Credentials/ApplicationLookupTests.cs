@@ -1,5 +1,7 @@
+using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clients.Credentials;
+using Strongroom.Deployment.Disk.Servers;
 using Role = Strongroom.Wire.Role;
 
 namespace Strongroom.Manage.Tests.Deployment.Clients.Credentials;
@@ -34,5 +36,42 @@ public sealed class ApplicationLookupTests : ApplicationSite
         Assert.StartsWith("person is not an application", Applications.Missing("person").Message);
         Assert.StartsWith("Guest is a user of the account 444455556666,", Applications.Missing("guest").Message);
         Assert.StartsWith("There is no application other.", Applications.Missing("other").Message);
+        Assert.Contains(" app list --dir ", Applications.Missing("other").Remedy);
+    }
+
+    [Fact]
+    public async Task IAM_user_of_an_admin_is_not_an_application_in_any_spelling()
+    {
+        Kms.Create();
+        Kms.Change(all => all.WithIdentities(all.Identities()!.WithUser(ScriptedKms.Account, "Alice", Start)));
+        Site.AddUser("alice", Role.Admin);
+
+        Assert.Empty(await Applications.ListAsync(Cancel));
+    }
+
+    [Fact]
+    public async Task Applications_have_no_IAM_users_without_an_endpoint()
+    {
+        Kms.Create();
+        Kms.AddUser("shop");
+
+        new EndpointFiles(Site.Layout).Delete();
+
+        Assert.Empty(await Applications.ListAsync(Cancel));
+    }
+
+    [Fact]
+    public void Policy_allows_each_use_of_a_key_and_no_change()
+    {
+        Kms.Create();
+        Kms.AddUser("shop");
+
+        var policy = JsonNode.Parse(Assert.Single(Kms.Find("shop")!.Policies).Document)!;
+
+        Assert.Equal(
+            "kms:DescribeKey kms:GetPublicKey kms:Encrypt kms:Decrypt kms:ReEncrypt* kms:GenerateDataKey* kms:Sign "
+                + "kms:Verify kms:GenerateMac kms:VerifyMac kms:DeriveSharedSecret kms:Encapsulate kms:Decapsulate",
+            string.Join(' ', policy["Statement"]![0]!["Action"]!.AsArray().GetValues<string>())
+        );
     }
 }

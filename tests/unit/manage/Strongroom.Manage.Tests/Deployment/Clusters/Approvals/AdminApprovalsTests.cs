@@ -1,5 +1,7 @@
 using System.Text;
+using System.Text.Json.Nodes;
 using Strongroom.Client;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
@@ -92,6 +94,50 @@ public sealed class AdminApprovalsTests : IAsyncDisposable
         var failure = await Record.ExceptionAsync(() => approvals.CheckTargetAsync(change, Cancel));
 
         Assert.Equal(refusal, failure?.Message);
+        if (failure is RefusalException { Remedy: { } remedy })
+        {
+            var list = operation switch
+            {
+                ApprovedOperation.WithdrawKmsServer => "kms server",
+                ApprovedOperation.WithdrawKeyPartner => "kms partner",
+                _ => "user",
+            };
+            Assert.Equal($"`strongroom {list} list` shows the names.", remedy);
+        }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(32)]
+    public async Task Other_refusal_deletes_no_token_and_does_not_lead_to_a_less_exact_one(int keyLength)
+    {
+        _site.Note((DeleteQuorumTokensRequest _) => "delete", new DeleteQuorumTokensReply());
+        _site.Note((GenerateQuorumTokenRequest _) => "service", new GenerateQuorumTokenReply(Bytes("token")));
+        _site.Note((GenerateOperationTokenRequest _) => "operation", new GenerateOperationTokenReply(Bytes("token")));
+        var exact = keyLength == 0 ? Function.GenerateOperationToken : Function.GenerateEnrolmentToken;
+        _site.Hsm.Refuse(exact, Ckr.ArgumentsBad, "no");
+        var approvals = new AdminApprovals(_site.Admin, QuorumService.Cluster);
+        var change = new ApprovedChange(ApprovedOperation.EnrolKmsServer, "west") { Key = new byte[keyLength] };
+
+        await Assert.ThrowsAsync<HsmRefusedException>(() => approvals.RequestAsync(TokenFile, change, Cancel));
+
+        Assert.Equal("", _site.Calls);
+    }
+
+    [Fact]
+    public async Task HSM_gets_the_signatures_of_the_token_file()
+    {
+        _site.Note(
+            (ApproveQuorumTokenRequest request) => string.Join(',', request.Approvals.Select(one => one.User)),
+            new ApproveQuorumTokenReply()
+        );
+        var token = QuorumTokenFile.New("user-management", Bytes("token"));
+        token["signatures"] = JsonNode.Parse("""[{"username": "bob", "role": "admin", "signature": "AAAA"}]""");
+        await QuorumTokenFile.WriteAsync(TokenFile, token, Cancel);
+
+        await new AdminApprovals(_site.Admin, QuorumService.User).ShowAsync(TokenFile, Cancel);
+
+        Assert.Equal("bob", _site.Calls);
     }
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();

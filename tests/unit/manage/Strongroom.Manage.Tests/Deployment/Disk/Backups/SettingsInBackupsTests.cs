@@ -43,4 +43,16 @@ public sealed class SettingsInBackupsTests : EmptyDeployment
 
         Assert.Equal([true, true, false], hsms.Select(hsm => Text(Layout.HsmSettings(hsm.Id)).Contains('5', StringComparison.Ordinal)));
     }
+
+    [Fact]
+    public void Saved_settings_have_the_member_names_of_released_backups()
+    {
+        Deploy(First);
+        Put(Layout.HsmSettings(First.Id), """{"zeroizeAfterFailedUnseals":5}""");
+
+        var saved = Assert.Single(new SettingsInBackups(Layout, Deployed).Find());
+
+        var members = JsonNode.Parse(Text(saved.Path))!.AsObject().Select(member => member.Key);
+        Assert.Equal("json receiverAuthorities", string.Join(' ', members));
+    }
 }
