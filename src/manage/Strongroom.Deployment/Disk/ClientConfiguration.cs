@@ -145,7 +145,8 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     /// <summary>Replaces individual addresses of a cluster's HSMs, even if a configure tool wrote them. HSMs on other machines keep their addresses.</summary>
     public static void MoveHsms(Layout layout, string cluster, IReadOnlyDictionary<string, string> moved)
     {
-        if (!File.Exists(PathIn(layout)) || SavedJson.ReadNode(PathIn(layout)) is not JsonObject document || document["clusters"] is not JsonArray clusters)
+        // A damaged file must not keep the deployment from following its HSMs.
+        if (FindEntry(layout, cluster)?.Root is not JsonObject document || document["clusters"] is not JsonArray clusters)
         {
             return;
         }
