@@ -33,4 +33,17 @@ public sealed class FipsFilesTests
         File.WriteAllText(folder["fips.json"], "{");
         Assert.Contains("is damaged", Assert.Throws<RefusalException>(() => FipsFiles.OfMachine(layout)).Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Folder_that_a_service_cannot_enter_is_found()
+    {
+        using var folder = new TemporaryDirectory();
+        PrivateFile.Write(folder["fips.so"], "", PrivateFile.Everyone);
+        using var file = File.OpenHandle(folder["fips.so"]);
+
+        // Services can't see the temporary folder at all, so this uses another private folder that lists the file.
+        var cause = FipsFiles.FindHidden($"/proc/self/fd/{file.DangerousGetHandle()}");
+
+        Assert.EndsWith("chmod o+x /proc/self/fd", cause, StringComparison.Ordinal);
+    }
 }

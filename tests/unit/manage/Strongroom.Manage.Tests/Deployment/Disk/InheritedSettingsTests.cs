@@ -21,6 +21,8 @@ public sealed class InheritedSettingsTests : IDisposable
     [InlineData(Durable, Unchanged, Unchanged, Durable)]
     [InlineData(Unchanged, Kept, Unchanged, Kept)]
     [InlineData(Durable, Durable, Kept, Kept)]
+    [InlineData(Durable, Kept, Unchanged, Durable)]
+    [InlineData("""{"audit":{"mode":null}}""", Kept, Unchanged, Kept)]
     [InlineData(Durable, """{"zeroizeAfterFailedUnseals":5}""", "{}", """{"audit":{"mode":"durable"},"zeroizeAfterFailedUnseals":5}""")]
     [InlineData("""{"address":"10.0.0.1", /* a comment */ "zone":"a"}""", null, "{}", "{}")]
     public void New_HSM_gets_each_setting_that_somebody_chose_for_another_HSM(string first, string? second, string own, string expected)
@@ -97,6 +99,28 @@ public sealed class InheritedSettingsTests : IDisposable
         new InheritedSettings($$"""{"audit": {"forward": [{"name": "a"}, {"ca": "{{file}}"}] } }""", new() { [file] = "the CA" }).GiveTo(Layout, hsm);
 
         Assert.Equal("the CA", File.ReadAllText(Path.Combine(Layout.Hsm(hsm), "receiver-2-ca.crt")));
+    }
+
+    [Fact]
+    public void Of_accepts_receivers_that_share_a_CA_or_have_lost_theirs()
+    {
+        var (file, lost) = (_folder["ca.crt"], _folder["lost.crt"]);
+        File.WriteAllText(file, "the CA");
+        Add($$"""{"audit": {"forward": [{"ca": "{{file}}"}, {"ca": "{{file}}"}, {"ca": "{{lost}}"}] } }""");
+
+        var (path, pem) = Assert.Single(InheritedSettings.Of(Layout, Cluster, except: "").ReceiverAuthorities);
+
+        Assert.Equal((file, "the CA"), (path, pem));
+    }
+
+    [Fact]
+    public void GiveTo_keeps_comments_when_there_is_nothing_to_add()
+    {
+        var hsm = Add("{ /* mine */ }");
+
+        new InheritedSettings(Unchanged, []).GiveTo(Layout, hsm);
+
+        Assert.Equal("{ /* mine */ }", File.ReadAllText(Layout.HsmSettings(hsm)));
     }
 
     public void Dispose() => _folder.Dispose();

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Clusters;
@@ -25,6 +26,8 @@ public sealed class ClusterFolderTests : EmptyDeployment
         var folder = new ClusterFolder(Layout, Deployed.Id);
         Assert.False(folder.HasTrustAnchor);
         folder.WriteTrustAnchor("CA");
+        Assert.True(folder.HasTrustAnchor);
+        Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(folder.TrustAnchorFile));
         Put(Put(Layout.Store(Deployed.Id)) + "-wal");
         Assert.True(folder.HasDatabase);
 

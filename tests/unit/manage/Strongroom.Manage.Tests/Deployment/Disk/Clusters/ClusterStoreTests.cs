@@ -72,6 +72,22 @@ public sealed class ClusterStoreTests : EmptyDeployment
         var store = new ClusterStore(Layout, Deployed);
 
         Assert.Equal($"etcd://127.0.0.3:1,127.0.0.4:1{Rest}", store.Location);
+        Assert.StartsWith("etcd://127.0.0.3:1,127.0.0.4:1/", store.KmsLocation, StringComparison.Ordinal);
         Assert.StartsWith("etcd://127.0.0.2:1,", store.FollowedKmsLocation.Location, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Location_comes_from_another_hsm_when_the_first_has_lost_its_folder()
+    {
+        const string Options = $"?ca=/{ClusterA}/a&cert=/b&key=/c";
+        var store = new ClusterStore(Layout, Deployed);
+        Deploy(First, Second);
+        Assert.Empty(store.EtcdMembers);
+        Assert.Null(store.ForeignAccess);
+
+        Put(Layout.HsmSettings(Second.Id), $$"""{"store":"etcd://127.0.0.2:1/{{ClusterA}}{{Options}}"}""");
+
+        Assert.Equal($"etcd://127.0.0.2:1/{ClusterA}-kms{Options}", store.KmsLocation);
+        Assert.Equal(At($"hsms/{HsmB}/etcd-members.json"), store.FollowedKmsLocation.MembersFile);
     }
 }

@@ -21,6 +21,8 @@ public sealed class CustomerAuthorityTests : EmptyDeployment
 
         using var certificate = X509Certificate2.CreateFromPem(Text(renewed));
         Assert.Equal(("CN=cluster", "CN=first"), (certificate.Subject, certificate.Issuer));
+        Assert.Equal(key.ExportSubjectPublicKeyInfo(), certificate.PublicKey.ExportSubjectPublicKeyInfo());
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("ca")));
         Assert.False(certificate.Extensions.OfType<X509BasicConstraintsExtension>().Single().CertificateAuthority);
         Assert.Equal(Now.AddYears(15), CertificateDates.OfChain(authority.CertificateFile));
         Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(authority.CertificateFile));
@@ -51,6 +53,7 @@ public sealed class CustomerAuthorityTests : EmptyDeployment
         Assert.Equal("1.3.6.1.5.5.7.3.1", issued.Extensions.OfType<X509EnhancedKeyUsageExtension>().Single().EnhancedKeyUsages[0].Value);
         Assert.True(issued.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().Single().KeyIdentifier.HasValue);
         Assert.Equal(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, issuer.Extensions.OfType<X509KeyUsageExtension>().Single().KeyUsages);
+        Assert.True(issuer.Extensions.OfType<X509BasicConstraintsExtension>().Single().CertificateAuthority);
         Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(authority.CertificateFile));
 
         File.SetUnixFileMode(Put(authority.KeyFile, key.ExportPkcs8PrivateKeyPem()), PrivateFile.Everyone);
@@ -75,5 +78,25 @@ public sealed class CustomerAuthorityTests : EmptyDeployment
 
         Assert.Equal(("CN=cluster", "CN=own"), (renewed.Subject, renewed.Issuer));
         Assert.Equal(own.ExportCertificatePem(), authority.ReadCertificate());
+    }
+
+    [Fact]
+    public void Signing_and_renewing_need_the_key_and_its_passphrase()
+    {
+        var authority = new CustomerAuthority(At("ca"));
+        authority.CreateMissing(Now, "CA");
+        using var key = ECDsa.Create();
+        key.ImportFromPem(Text(authority.KeyFile));
+        var protection = new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 1);
+        Put(authority.KeyFile, key.ExportEncryptedPkcs8PrivateKeyPem("secret", protection));
+        var request = new CertificateRequest("CN=cluster", key, HashAlgorithmName.SHA256).CreateSigningRequestPem();
+
+        var first = authority.SignCluster(request, "secret"u8, Now);
+        var renewed = Put("renewed.crt", authority.Renew(first, "secret"u8, Now.AddYears(1)));
+
+        Assert.Equal(Now.AddYears(11), CertificateDates.OfChain(renewed));
+        Refused(authority.KeyFile, () => authority.Renew(first, "wrong"u8, Now));
+        File.Delete(authority.KeyFile);
+        Assert.Equal((false, true), (authority.Exists, authority.HasCertificate));
     }
 }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
@@ -85,6 +86,35 @@ public sealed class DatedCertificateFilesTests : EmptyDeployment
         var listed = Assert.Single(Rows(Dated.OfIdentity(First)));
 
         Assert.Equal(Row(CertificateKind.HardwareManufacturer, HsmA, file), listed);
+    }
+
+    [Fact]
+    public void Lists_of_cas_expire_with_their_last_certificate_and_chains_with_their_first()
+    {
+        using var later = new TestAuthority("later", ECCurve.NamedCurves.nistP256);
+        using var sooner = new TestAuthority("sooner", ECCurve.NamedCurves.nistP256, issuer: later);
+        var file = Put("both.crt", sooner.Pem + later.Pem);
+        string[] names = ["cluster", "customerCA", "owner-root", "manufacturer-root", "owner-hardware"];
+        Array.ForEach(names, name => Put($"hsms/{HsmA}/{name}.crt", Text(file)));
+        var store = $"etcd://127.0.0.2:1/{ClusterA}?ca={file}&cert={file}&key=/c";
+        Put(Layout.HsmSettings(First.Id), $$"""{"audit":{"forward":[{"ca":"{{file}}"}]},"store":"{{store}}"}""");
+        var client = $$"""{"ca_file":"{{file}}","client_cert_path":"{{file}}"}""";
+        Put(ClientConfiguration.PathIn(Layout), $$"""{"clusters":[{{client}}]}""");
+        Deploy(First);
+
+        DatedCertificate[] all =
+        [
+            .. Dated.OfCluster(Deployed),
+            .. Dated.OfIdentity(First),
+            .. Dated.OfReceivers(First),
+            .. Dated.OfEtcd(Deployed),
+            .. Dated.OfClients(),
+        ];
+
+        var lists = new[] { CertificateKind.AuditReceiverCa, CertificateKind.EtcdCa, CertificateKind.ClientTrust };
+        var lastEnd = CertificateDates.OfAuthorities(file);
+        Assert.Equal(lists, all.Where(one => one.Expires == lastEnd).Select(one => one.Kind));
+        Assert.Equal(7, all.Count(one => one.Expires == CertificateDates.OfChain(file)));
     }
 
     private string[] Rows(IEnumerable<DatedCertificate> certificates) => [.. certificates.Select(one => Row(one.Kind, one.Of, one.Source))];

@@ -15,6 +15,8 @@ public sealed class HsmClusterFilesTests : EmptyDeployment
         File.SetLastWriteTimeUtc(socket, DateTime.UtcNow.AddDays(-1));
         Assert.True(files.HasReadRepository);
         Assert.Equal(["backup", HsmB], files.ReadStrangers());
+        files.WriteBackupWarning("");
+        Assert.True(files.HasReadRepository);
 
         files.WriteBackupWarning("older");
         Assert.False(files.HasReadRepository);

@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Clusters;
 
@@ -13,6 +14,7 @@ public sealed class HsmSettingTests : EmptyDeployment
 
         File.SetLastWriteTimeUtc(Put(Layout.ControlSocket(First.Id)), Now.AddDays(-1).UtcDateTime);
         Assert.Contains(HsmA, setting.PendingCheck, StringComparison.Ordinal);
+        Assert.Equal(OwnCommand.In(Layout, "hsm restart", "--cluster", ClusterA, HsmA), setting.PendingCheck);
         Assert.Equal(setting.PendingCheck, setting.RestartFor(Now.UtcDateTime));
 
         File.SetLastWriteTimeUtc(Layout.ControlSocket(First.Id), Now.AddDays(1).UtcDateTime);
@@ -55,5 +57,20 @@ public sealed class HsmSettingTests : EmptyDeployment
 
         other.Write(null);
         Assert.Equal("""{"audit":{}}""", Text(other.FileName));
+    }
+
+    [Fact]
+    public void Limit_of_wrong_passphrases_is_shared_as_a_number_and_left_out_of_drills()
+    {
+        var setting = new HsmSetting(Layout, First, "zeroizeAfterFailedUnseals");
+        Put(setting.FileName, """{"zeroizeAfterFailedUnseals":3}""");
+
+        setting.Write(5);
+        Assert.Equal("5", setting.Read()?.ToJsonString());
+        setting.Write(null);
+
+        Assert.Equal("""{"zeroizeAfterFailedUnseals":null}""", Text(setting.FileName));
+        Assert.Equal($"\"zeroizeAfterFailedUnseals\" in {Layout.HsmSettings(First.Id)}", setting.Title);
+        Assert.True(setting.IsLeftOutOfTrials);
     }
 }

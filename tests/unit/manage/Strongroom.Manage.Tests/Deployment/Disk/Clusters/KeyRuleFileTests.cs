@@ -38,6 +38,14 @@ public sealed class KeyRuleFileTests : EmptyDeployment
     [InlineData("""{"clusters":[]}""", "clusters must be a JSON object")]
     [InlineData("""{"clusters":{"111122223333":{}}}""", "is not a valid id")]
     [InlineData("""{"accounts":{"11112222333":{}}}""", "is not a valid id")]
+    [InlineData("""{"accounts":{"1111222233334":{}}}""", "is not a valid id")]
+    [InlineData("""{"clusters":{"cluster-aaaaaaaaaa":{}}}""", "is not a valid id")]
+    [InlineData("""{"clusters":{"cluster-aaaaaaaaaaa ":{}}}""", "is not a valid id")]
+    [InlineData("""{"clusters":{" cluster-aaaaaaaaaaa":{}}}""", "is not a valid id")]
+    [InlineData("""{"clusters":{"*":{"except":"0x0000000000000001"}}}""", "clusters.*.except must be a list")]
+    [InlineData("""{"clusters":{"*":{"except":[1]}}}""", "key references")]
+    [InlineData("""{"clusters":{"*":{"except":["0x00000000000000011"]}}}""", "key references")]
+    [InlineData("""{"accounts":{"*":{"except":["key/01234567-89ab-cdef-0123-456789abcdef"]}}}""", "KMS key ids")]
     [InlineData("""{"accounts":{"*":{"rotate_within_days":0}}}""", "from 1 to 36500")]
     [InlineData("""{"accounts":{"*":{"rotate_within_days":36501}}}""", "from 1 to 36500")]
     [InlineData("""{"accounts":{"*":{"non_extractable":1}}}""", "must be true or false")]
@@ -57,5 +65,13 @@ public sealed class KeyRuleFileTests : EmptyDeployment
 
         Assert.False(Has("key-rules.json"));
         Assert.Null(shared.Read());
+    }
+
+    [Fact]
+    public void Second_approver_can_be_turned_off_for_a_cluster_with_the_longest_id()
+    {
+        Put("key-rules.json", """{"clusters":{"cluster-abcdefghijklmn27":{"second_approver":false}}}""");
+
+        Assert.False(KeyRuleFile.Read(Layout).OfCluster("cluster-abcdefghijklmn27")!.SecondApprover);
     }
 }

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Kms.Kmip;
@@ -11,6 +12,7 @@ public sealed class KmipCertificateDatesTests : EmptyDeployment
     [InlineData(-1, 1, -1, false)]
     [InlineData(-1, 1, -3, true)]
     [InlineData(-1, -1, -1, true)]
+    [InlineData(1, -1, -3, true)]
     public void Replaced_certificate_is_listed_until_it_has_expired_and_the_client_uses_a_valid_one(int oldEnd, int newEnd, int newUse, bool isListed)
     {
         Directory.CreateDirectory(At("kms"));
@@ -42,6 +44,38 @@ public sealed class KmipCertificateDatesTests : EmptyDeployment
 
         dates.Write([], Now);
         Assert.Empty(dates.Read());
+    }
+
+    [Fact]
+    public async Task Loop_survives_a_failed_write_and_keeps_the_copy_while_the_kms_does_not_serve()
+    {
+        var clock = new TestClock();
+        var dates = new KmipCertificateDates(Layout);
+        KmipClient[]? clients = [ClientWith(new KmipCertificate("one", Now))];
+        using var stop = new CancellationTokenSource();
+
+        // The first write fails, because the folder is missing.
+        var running = dates.RunAsync(() => clients, NullLogger.Instance, clock, stop.Token);
+        Assert.False(running.IsCompleted);
+        await clock.NextWaitAsync();
+        Directory.CreateDirectory(At("kms"));
+        await ExpectCopyAfterStepAsync();
+
+        File.Delete(At("kms/kmip-certificates"));
+        await ExpectCopyAfterStepAsync();
+
+        clients = null;
+        await ExpectCopyAfterStepAsync();
+
+        await stop.CancelAsync();
+        await running.WaitAsync(Waiting.Limit, Cancel);
+
+        async Task ExpectCopyAfterStepAsync()
+        {
+            clock.Advance(TimeSpan.FromSeconds(1));
+            await clock.NextWaitAsync();
+            Assert.Equal("one", Assert.Single(dates.Read()).Source);
+        }
     }
 
     private static KmipClient ClientWith(params KmipCertificate[] certificates) => new("account", "region", "nas", "id", "arn", "scope", "key", certificates);

@@ -37,4 +37,18 @@ public sealed class KmsSettingTests : EmptyDeployment
 
         Refused("must be an IP address", () => KmsSetting.All(Layout).Single(setting => setting.Name == "kms/proxy_addresses").Read());
     }
+
+    [Fact]
+    public void Ca_from_another_machine_is_stored_in_the_folder_of_the_kms()
+    {
+        using var authority = new TestAuthority("CA");
+        var file = Put("kms/kms.json", """{"format":1,"cluster":"c","server":"s"}""");
+        var setting = KmsSetting.All(Layout).Single(one => one.Name == "kms/proxy_authorities");
+
+        setting.Write(authority.Pem);
+
+        Assert.Equal(authority.Pem, (string?)setting.Read());
+        Assert.Single(Directory.GetFiles(At("kms"), "ca-*.crt"));
+        Assert.Equal(($"\"proxy_authorities\" in {file}", true), (setting.Title, setting.IsRestoredAsFile));
+    }
 }

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Clusters;
@@ -13,5 +14,20 @@ public sealed class LostKmsServersFileTests : EmptyDeployment
         file.Create();
 
         Assert.Equal("kms-a kms-b", string.Join(' ', file.Read()));
+    }
+
+    [Fact]
+    public void Create_also_creates_a_private_folder_for_the_cluster()
+    {
+        var file = new LostKmsServersFile(Layout, Deployed.Id);
+        Directory.Delete(Layout.Cluster(Deployed.Id));
+
+        file.Create();
+
+        Assert.True(file.Exists);
+        Assert.Empty(file.Read());
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Layout.Cluster(Deployed.Id)));
+        file.Delete();
+        Assert.False(file.Exists);
     }
 }

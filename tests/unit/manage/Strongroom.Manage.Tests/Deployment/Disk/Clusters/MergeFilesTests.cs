@@ -1,5 +1,8 @@
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clusters.Settings.Merging;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Files;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Clusters;
 
@@ -52,5 +55,38 @@ public sealed class MergeFilesTests : EmptyDeployment
         Put(Merge.CommonFile);
 
         Assert.Distinct(new[] { first, second, Merge.ReadDates(settings) });
+    }
+
+    [Fact]
+    public void Restore_is_noted_in_the_folder_of_a_new_cluster_but_outside_the_records_of_the_kms()
+    {
+        var ofKms = MergeFiles.OfKms(Layout, new DeploymentRecords(At("endpoint")));
+
+        ofKms.BeginRestore(isTrial: false);
+        MergeFiles.OfCluster(Layout, ClusterB).BeginRestore(isTrial: false);
+
+        Assert.Equal(At("endpoint/common-settings"), ofKms.CommonFile);
+        Assert.True(Has("restored-settings"));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At($"clusters/{ClusterB}")));
+    }
+
+    [Fact]
+    public void Common_value_belongs_to_one_member_and_is_found_after_the_folder_has_moved()
+    {
+        Merge.Remember(new HsmSetting(Layout, First, "audit"), new("name", "1", 7), null);
+        var moved = new Layout(At("moved"));
+        var files = MergeFiles.OfCluster(moved, ClusterA);
+        Put(files.CommonFile, Text(Merge.CommonFile));
+
+        Assert.NotNull(files.CommonOf(new HsmSetting(moved, First, "audit")));
+        Assert.Null(files.CommonOf(new HsmSetting(moved, First, "zeroizeAfterFailedUnseals")));
+    }
+
+    [Fact]
+    public void Lock_excludes_another_merge()
+    {
+        using var held = Merge.Lock();
+
+        Assert.Null(FileLock.TryTake(Merge.CommonFile + ".lock"));
     }
 }

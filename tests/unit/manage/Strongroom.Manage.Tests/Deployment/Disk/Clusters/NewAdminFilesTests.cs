@@ -22,6 +22,7 @@ public sealed class NewAdminFilesTests : EmptyDeployment
         Refused("is not the file of a new admin", () => NewAdminFiles.Read(PutPem("STRONGROOM NEW ADMIN", 2049)));
         Refused("is not the file of a new admin", () => NewAdminFiles.Read(PutPem("PRIVATE KEY", 10)));
         Refused("is not the file of a new admin", () => NewAdminFiles.Read(Layout.Root));
+        Refused("is not the file of a new admin", () => NewAdminFiles.Read(Put("notes.txt", "text")));
 
         string PutPem(string label, int length) => Put("bob.admin", PemEncoding.WriteString(label, new byte[length]));
     }

@@ -30,4 +30,8 @@ public sealed class PriceListTests : EmptyDeployment
         (prices with { HsmHour = -1 }).Write(Layout);
         Refused("is not a price list", () => shared.Read());
     }
+
+    [Fact]
+    public void Cost_counts_fractions_and_is_rounded_to_cents() =>
+        Assert.Equal(3.31m, new PriceList("EUR", 1, 2, 3).CostOf(new("2030-01", ClusterA, "", 0.5, 1_253_000, 73)));
 }

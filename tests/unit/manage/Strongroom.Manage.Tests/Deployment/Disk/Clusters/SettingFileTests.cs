@@ -1,4 +1,6 @@
+using System.Text;
 using System.Text.Json.Nodes;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Clusters;
@@ -35,4 +37,35 @@ public sealed class SettingFileTests : EmptyDeployment
     [InlineData("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n", "can't be read")]
     public void ReadAuthorities_refuses_a_file_without_a_valid_certificate(string text, string cause) =>
         Refused(cause, () => SettingFile.ReadAuthorities(Put("ca.crt", text)));
+
+    [Fact]
+    public void WriteMember_accepts_utf16_and_trailing_commas()
+    {
+        File.WriteAllText(At("settings.json"), """{"a": [1,], "b": 2}""", Encoding.Unicode);
+
+        SettingFile.WriteMember(At("settings.json"), "b", null);
+
+        Assert.Equal("""{"a": [1,], "b": null}""", Text("settings.json"));
+    }
+
+    [Fact]
+    public void ReadAuthorities_leaves_out_a_private_key()
+    {
+        using var authority = new TestAuthority("CA");
+        var file = Put("ca.pem", $"-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n{authority.Pem}");
+
+        Assert.Equal(authority.Pem, SettingFile.ReadAuthorities(file));
+    }
+
+    [Fact]
+    public void Last_change_is_the_date_of_the_file()
+    {
+        var (first, second) = (Now.UtcDateTime, Now.AddDays(1).UtcDateTime);
+        var setting = new HsmSetting(Layout, First, "audit");
+        File.SetLastWriteTimeUtc(Put(setting.FileName), first);
+        File.SetLastWriteTimeUtc(Put($"endpoint/{DeploymentRecords.FileName}"), second);
+
+        Assert.Equal(first, SettingFile.LastChangeOf(setting));
+        Assert.Equal(second, SettingFile.LastChangeOf(new DeploymentRecords(At("endpoint"))));
+    }
 }

@@ -38,4 +38,16 @@ public sealed class UsageFileTests : EmptyDeployment
         UsageMonth[] months = [new("2030-01", ClusterA, "a", 8, 25, 12), new("2030-01", ClusterB, "b", 4, 2, 4)];
         Assert.Equal(months, record.Months);
     }
+
+    [Fact]
+    public void Add_takes_the_month_in_utc_and_never_subtracts_time()
+    {
+        var local = Now.ToOffset(TimeSpan.FromHours(-5));
+        UsageSnapshot[] clusters = [new(ClusterA, "a", new Dictionary<string, ulong?> { ["one"] = 0 }, 0)];
+        var first = UsageFile.Add(UsageRecord.Empty, new("boot", 7200, local, []), clusters);
+
+        var month = Assert.Single(UsageFile.Add(first, new("boot", 0, local, []), clusters).Months);
+
+        Assert.Equal(("2030-01", 0.0), (month.Month, month.HsmHours));
+    }
 }

@@ -1,6 +1,8 @@
 using System.Net;
+using System.Text;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Hsms;
 
@@ -69,6 +71,54 @@ public sealed class HsmSettingsTests : EmptyDeployment
         {
             segment.SetLength(200L << 30);
         }
+
+        Assert.True(HsmSettings.HasRoomForLog(Layout, First.Id));
+    }
+
+    [Theory]
+    [InlineData("{")]
+    [InlineData("1")]
+    [InlineData("""{"certificate":1.5}""")]
+    public void Damaged_fips_provider_is_ignored_for_an_hsm_and_refused_for_the_machine(string provider)
+    {
+        Put(Layout.HsmSettings(First.Id), $$"""{"fips": {{provider}} }""");
+        Put("fips.json", provider);
+
+        Assert.Null(FipsFiles.Of(Layout, First.Id));
+        Refused("is damaged", () => FipsFiles.OfMachine(Layout));
+    }
+
+    [Fact]
+    public void Require_refuses_swapped_files_and_says_how_to_name_the_provider()
+    {
+        Put(Layout.HsmSettings(First.Id), """{"fips":{"module":"/fips.so","config":"/fips.cnf"}}""");
+        string[] swapped = ["--fips-module", "/fips.cnf", "--fips-config", "/fips.so"];
+
+        var refusal = Assert.Throws<RefusalException>(() => FipsFiles.Require(Layout, First, swapped));
+
+        var remedy = OwnCommand.In(Layout, "fips enable", "--fips-module", "FILE", "--fips-config", "FILE");
+        Assert.Equal(remedy, refusal.Remedy);
+        Assert.StartsWith($"{HsmA} already exists", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("Name the provider", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Change_refuses_a_missing_file_and_accepts_utf16()
+    {
+        Refused("can't be changed", () => HsmSettings.WriteStore(Layout, First.Id, "new"));
+        var file = Put(Layout.HsmSettings(First.Id));
+        File.WriteAllText(file, """{"address":"0::0001","store":"old"}""", Encoding.Unicode);
+
+        HsmSettings.WriteStore(Layout, First.Id, "new");
+
+        Assert.Equal("""{"address":"0::0001","store":"new"}""", Text(file));
+        Assert.Equal("::1", HsmSettings.ReadAddress(Layout, First.Id));
+    }
+
+    [Fact]
+    public void Small_log_has_room_before_its_folder_exists()
+    {
+        Put(Layout.HsmSettings(First.Id), """{"audit":{"capacityMiB":1}}""");
 
         Assert.True(HsmSettings.HasRoomForLog(Layout, First.Id));
     }

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Hsms;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Hsms;
@@ -61,5 +62,21 @@ public sealed class HsmStateFoldersTests : EmptyDeployment
 
         folders.Unmark(First.Id, command);
         Assert.False(folders.IsMarked(First.Id, command));
+    }
+
+    [Fact]
+    public void Drafts_and_the_folder_of_the_cluster_are_private()
+    {
+        var folders = new HsmStateFolders(Layout);
+        var (first, second) = (folders.CreateDraft(First.Id), folders.CreateDraft(First.Id));
+        Directory.Delete(Layout.Cluster(Deployed.Id));
+
+        HsmStateFolders.DeleteDraft(first);
+        var placed = folders.PlaceDraft(second, First.Id);
+        folders.PrepareStart(First.Id, Deployed.Id);
+
+        Assert.Equal(placed, Assert.Single(folders.List()));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(placed));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Layout.Cluster(Deployed.Id)));
     }
 }

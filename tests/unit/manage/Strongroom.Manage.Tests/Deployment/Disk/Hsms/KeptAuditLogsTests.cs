@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Manage.Tests.Evidence;
 
@@ -18,6 +19,7 @@ public sealed class KeptAuditLogsTests : EmptyDeployment
 
         Assert.Equal("first", Text($"{Layout.LostAudit(First.Id)}/log"));
         Assert.Equal("second", Text($"{Layout.LostAudit(First.Id)}.2/log"));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Layout.LostAudits));
     }
 
     [Fact]
@@ -34,6 +36,14 @@ public sealed class KeptAuditLogsTests : EmptyDeployment
         Assert.Equal((HsmA, $"{Layout.LostAudit(First.Id)}.2"), (hsm, folder));
         Assert.Equal(2, KeptAuditLogs.ListSegments(Layout, MachineFolder.ClusterName).Count);
         Assert.Empty(KeptAuditLogs.ListFolders(Layout, ClusterB));
+        Assert.Equal(HsmA, KeptAuditLogs.ListSegments(Layout, MachineFolder.ClusterName)[0].Hsm);
+
+        for (var number = 3; number <= 10; number++)
+        {
+            Keep();
+            var last = KeptAuditLogs.ListFolders(Layout, MachineFolder.ClusterName)[HsmA];
+            Assert.Equal($"{Layout.LostAudit(First.Id)}.{number}", last);
+        }
 
         void Keep()
         {

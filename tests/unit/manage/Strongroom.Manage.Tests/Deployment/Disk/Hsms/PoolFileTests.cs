@@ -1,5 +1,6 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Files;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Hsms;
 
@@ -20,5 +21,19 @@ public sealed class PoolFileTests : EmptyDeployment
         Assert.Contains(cause, refusal.Message, StringComparison.Ordinal);
         Assert.Equal(isNewer, refusal.Problem == Problem.NewerFormat);
         Assert.Equal(text, Text("hosts.json"));
+    }
+
+    [Fact]
+    public void Change_creates_the_folder_and_excludes_other_changes()
+    {
+        var file = new PoolFile(new(At("new")));
+
+        file.Change(record =>
+        {
+            Assert.Null(FileLock.TryTake(At("new/hosts.json.lock")));
+            return record;
+        });
+
+        Assert.True(Has("new/hosts.json"));
     }
 }

@@ -71,4 +71,32 @@ public sealed class RootOfTrustFilesTests : EmptyDeployment
         Assert.Equal(copy, RootOfTrustFiles.FindRootKeyCopy(Layout, HsmA));
         Assert.Null(RootOfTrustFiles.FindRootKeyCopy(Layout, HsmB));
     }
+
+    [Fact]
+    public void Damaged_members_count_as_missing()
+    {
+        Put("root.json", """{"tag":1,"shares":{"set":{"holders":1}},"tpm":{"pcrs":{"7":"!"}}}""");
+
+        Assert.Null(RootOfTrustFiles.VersionOf(Layout.Root));
+        Assert.Null(RootOfTrustFiles.HoldersOf(Layout.Root));
+        Assert.Null(RootOfTrustFiles.PcrsOf(Layout.Root));
+    }
+
+    [Fact]
+    public void Pcr_with_all_bits_set_is_not_measured()
+    {
+        Put("root.json", """{"tpm":{"pcrs":{"17":"//8="}}}""");
+
+        Assert.False(RootOfTrustFiles.PcrsOf(Layout.Root)!["17"]);
+    }
+
+    [Fact]
+    public void ShredRootKey_overwrites_the_key()
+    {
+        using var key = File.Open(Put("hsm/root.key", "k"), FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+
+        RootOfTrustFiles.ShredRootKey(At("hsm"));
+
+        Assert.Equal(0, key.ReadByte());
+    }
 }

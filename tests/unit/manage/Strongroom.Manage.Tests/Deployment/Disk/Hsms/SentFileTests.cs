@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 
@@ -16,6 +17,7 @@ public sealed class SentFileTests : EmptyDeployment
         var hash = SentFile.Write(At("sent"), Sent, SentJson.Default.SentApplication);
 
         Assert.Equal(HashOf(Text("sent")), hash);
+        Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(At("sent")));
         Assert.Equal(HsmA, HostAdmission.Read(At("sent"), $" {hash.ToUpperInvariant()}\n").Hsm);
         Assert.Throws<RefusalException>(() => HostAdmission.Read(At("sent"), hash[..8]));
         Refused("is of another kind", () => SentFile.Read(At("sent"), hash, SentJson.Default.SentAdmission));

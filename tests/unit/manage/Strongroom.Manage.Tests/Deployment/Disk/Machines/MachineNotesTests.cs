@@ -19,6 +19,8 @@ public sealed class MachineNotesTests : EmptyDeployment
 
         Assert.Equal(Now, notes.ContactTime);
         Assert.Equal(new BackupPosition(1, 2), notes.ReadContact());
+        notes.WriteContact(new(1, 3), hasChanged: true, Now.AddDays(1));
+        Assert.Equal(Now.AddDays(1), notes.ContactTime);
     }
 
     [Fact]
@@ -36,5 +38,9 @@ public sealed class MachineNotesTests : EmptyDeployment
 
         Assert.Equal("b", Assert.Single(notes.ReadMachines()).Name);
         Assert.Equal("1/9", notes.ReadFork()?.Head);
+        notes.WriteFork(new("2/1"));
+        Assert.Equal("2/1", notes.ReadFork()?.Head);
+        notes.DeleteFork();
+        Assert.Null(notes.ReadFork());
     }
 }

@@ -1,4 +1,8 @@
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Processes;
+using Strongroom.Files;
+using Strongroom.Manage.Tests.Deployment.Disk.Processes;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Machines;
 
@@ -76,5 +80,37 @@ public sealed class MemberDataTests : EmptyDeployment
 
         await data.CopyAtStartAsync(Cancel);
         Assert.Equal("records", Text(data.DatabaseAtStart));
+    }
+
+    [Fact]
+    public async Task Failed_copy_does_not_keep_the_member_from_starting()
+    {
+        var data = new MemberData(new MemberFiles(Layout, Deployed.Id), "store");
+        Put(data.Database, "records");
+        Directory.CreateDirectory(data.DatabaseAtStart + ".new");
+        await data.CopyAtStartAsync(Cancel);
+
+        Directory.Move(data.DatabaseAtStart + ".new", data.DatabaseAtStart);
+        await data.CopyAtStartAsync(Cancel);
+
+        Assert.False(data.HasCopyAtStart || Has(data.DatabaseAtStart + ".new"));
+    }
+
+    [Fact]
+    public void SetAside_names_the_folder_by_the_time_and_takes_it_from_the_user_of_etcd()
+    {
+        var files = new MemberFiles(Layout, Deployed.Id);
+        var data = new MemberData(files, "store");
+        Put(data.Database);
+        File.SetUnixFileMode(files.DataOf("store"), PrivateFile.OwnerOnlyDirectory);
+        if (SharedFolder.CanShare(files.Folder))
+        {
+            SharedFolder.Share(files.DataOf("store"), UnixUser.Own, Guest.Id, canWrite: true);
+        }
+
+        var aside = data.SetAside(Now.AddHours(13).AddMinutes(2).AddSeconds(3))!;
+
+        Assert.Equal($"{files.Folder}/old-data-20300101T130203Z", aside);
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(aside));
     }
 }
