@@ -39,5 +39,20 @@ public sealed class ChangeLockTests : EmptyDeployment
         Assert.Equal(1, _notices);
     }
 
+    [Fact]
+    public async Task Lock_creates_its_folder_and_a_waiting_command_can_be_cancelled()
+    {
+        var layout = new Layout(At("new"));
+        using var first = await ChangeLock.TakeAsync(layout, _clock, Cancel).WaitAsync(Waiting.Limit, Cancel);
+
+        var second = ChangeLock.TakeAsync(layout, _clock, new CancellationToken(canceled: true));
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => second.WaitAsync(Waiting.Limit, Cancel));
+    }
+
+    [Fact]
+    public void Lock_file_that_cannot_be_created_does_not_count_as_taken() =>
+        Assert.Throws<DirectoryNotFoundException>(() => ChangeLock.TryOpenExclusively(At("missing/changes.lock")));
+
     private Task<IDisposable> TakeAsync() => ChangeLock.TakeAsync(Layout, _clock, Cancel, () => _notices++);
 }

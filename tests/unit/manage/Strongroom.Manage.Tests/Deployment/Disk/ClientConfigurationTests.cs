@@ -141,12 +141,40 @@ public sealed class ClientConfigurationTests : EmptyDeployment
         };
         (plain with { Clusters = [entry] }).Write(Layout);
         var first = ClientConfiguration.CertificateFor(Layout, ClusterA);
+        File.Delete(At("own.key"));
+        Assert.Same(first, ClientConfiguration.CertificateFor(Layout, ClusterA));
 
         Put(ClientConfiguration.PathIn(Layout), "{");
 
         Assert.Equal(certificate.Thumbprint, first?.TargetCertificate.Thumbprint);
         Assert.Same(first, ClientConfiguration.CertificateFor(Layout, ClusterA));
         Assert.Null(ClientConfiguration.CertificateFor(Layout, ClusterB));
+    }
+
+    [Fact]
+    public void MergeInto_fills_an_empty_list_and_keeps_the_other_clusters()
+    {
+        var empty = Of("old");
+        var other = empty.Clusters[0] with { ClusterId = ClusterB, LearnedFile = At("other.json") };
+        (empty with { Clusters = [other, empty.Clusters[0]] }).Write(Layout);
+        var before = ClientConfiguration.FindEntry(Layout, ClusterB)!.ToJsonString();
+        Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(ClientConfiguration.PathIn(Layout)));
+
+        Of("new", "127.0.0.9").MergeInto(Layout, keepsHostNames: true);
+
+        Assert.Equal("127.0.0.9", Addresses());
+        Assert.Equal(before, ClientConfiguration.FindEntry(Layout, ClusterB)?.ToJsonString());
+    }
+
+    [Fact]
+    public void MoveHsms_skips_the_entries_that_have_no_address()
+    {
+        const string Entry = $$"""{"cluster_id":"{{ClusterA}}","hsms":[{"port":1},{"address":2},{"address":"old"}]}""";
+        Put(ClientConfiguration.PathIn(Layout), $$"""{"clusters":[{{Entry}},{"cluster_id":"{{ClusterA}}"},{}]}""");
+
+        ClientConfiguration.MoveHsms(Layout, ClusterA, new Dictionary<string, string> { ["old"] = "new" });
+
+        Assert.Equal("""[{"port":1},{"address":2},{"address":"new"}]""", Stored()["hsms"]!.ToJsonString());
     }
 
     private ClientConfiguration Of(string key, params string[] addresses) =>

@@ -55,6 +55,7 @@ public sealed class DeploymentFileTests : IDisposable
     public void Missing_file_is_refused_when_an_hsm_has_run_outside_development_mode(string ofHsm, bool isDevelopment, bool isRefused)
     {
         Directory.CreateDirectory(_folder["hsms/one"]);
+        Directory.CreateDirectory(_folder["hsms/never-started"]);
         File.WriteAllText(_folder[$"hsms/one/{ofHsm}"], "");
         File.WriteAllText(isDevelopment ? Layout.DevelopmentFile : _folder["other"], "");
 
@@ -99,6 +100,29 @@ public sealed class DeploymentFileTests : IDisposable
         File.WriteAllText(Layout.DeploymentFile, text);
 
         Assert.Equal(problem, Assert.Throws<RefusalException>(() => DeploymentFile.Read(Layout)).Problem);
+    }
+
+    [Fact]
+    public void Oversized_file_is_refused_before_it_is_read()
+    {
+        using (var large = File.Create(Layout.DeploymentFile))
+        {
+            large.SetLength((16 << 20) + 1);
+        }
+
+        var refusal = Assert.Throws<RefusalException>(() => DeploymentFile.Read(Layout));
+
+        Assert.Contains("is larger than", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Change_is_refused_when_its_lock_cannot_be_created()
+    {
+        var missing = new Layout(_folder["missing"]);
+
+        var refusal = Assert.Throws<RefusalException>(() => DeploymentFile.Change(missing, record => record));
+
+        Assert.Contains("strongroom.json.lock could not be locked", refusal.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => _folder.Dispose();

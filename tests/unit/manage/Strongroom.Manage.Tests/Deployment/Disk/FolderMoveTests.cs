@@ -1,7 +1,9 @@
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
@@ -162,6 +164,52 @@ public sealed class FolderMoveTests : IDisposable
         var text = await File.ReadAllTextAsync(file, TestContext.Current.CancellationToken);
         Assert.Equal(Files(new(_folder[expectedFolder]), "store.db")["kms/kms.json"], text);
         Assert.Equal(fails, log.Lines.Any(line => line.Contains("this folder was moved", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Folder_without_HSMs_learns_its_former_path_from_its_env_file()
+    {
+        var layout = new Layout(_folder["new"]);
+        var former = _folder["old"];
+        Write(layout, new() { ["env"] = $"export STRONGROOM_DIR={former}\n" });
+        Write(layout, new() { ["strongroom.json"] = $"[\"{former}/a\"]", ["journal.json"] = $"[\"{former}/a\"]" });
+
+        new FolderMove(layout).Follow();
+
+        Assert.Equal($"[\"{layout.Root}/a\"]", File.ReadAllText(layout.DeploymentFile));
+        Assert.Equal($"[\"{layout.Root}/a\"]", File.ReadAllText(_folder["new/journal.json"]));
+        Assert.Equal(layout.Root, ShellEnvironment.FindRoot(layout));
+    }
+
+    [Fact]
+    public void Start_corrects_the_path_of_the_library_when_only_the_programs_have_moved()
+    {
+        var layout = new Layout(_folder.Path);
+        var text = $"export STRONGROOM_DIR={layout.Root}\nexport STRONGROOM_PKCS11_MODULE=/former.so\n";
+        Write(layout, new() { ["env"] = text });
+
+        new FolderMove(layout).FollowWithPrograms();
+
+        var module = ShellEnvironment.FindValue(
+            File.ReadAllLines(layout.EnvironmentFile),
+            "export STRONGROOM_PKCS11_MODULE="
+        );
+        Assert.Equal(InstalledPrograms.Pkcs11Module, module);
+    }
+
+    [Theory]
+    [InlineData("""["/old", "/older/a", "/old/b"]""", """["/new", "/older/a", "/new/b"]""")]
+    [InlineData("""["etcd://h/?ca=/old/a&x=/old/b"]""", """["etcd://h/?ca=/new/a&x=/old/b"]""")]
+    public void FollowInJson_changes_only_paths_in_the_former_folder_and_keeps_the_mode(string before, string after)
+    {
+        const UnixFileMode ForGroup = PrivateFile.OwnerOnly | UnixFileMode.GroupRead;
+        var file = _folder["edited.json"];
+        File.WriteAllText(file, before, Encoding.Unicode);
+        File.SetUnixFileMode(file, ForGroup);
+
+        new FolderMove(new("/new")).FollowInJson(file, "/old");
+
+        Assert.Equal((after, ForGroup), (File.ReadAllText(file), File.GetUnixFileMode(file)));
     }
 
     private static Dictionary<string, string> Files(Layout layout, string store)

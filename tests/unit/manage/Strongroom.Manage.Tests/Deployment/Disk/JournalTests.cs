@@ -64,5 +64,28 @@ public sealed class JournalTests : EmptyDeployment
         Assert.True(Has("journal.json.lock"));
     }
 
+    [Fact]
+    public void Change_excludes_other_commands_and_End_without_an_entry_writes_nothing()
+    {
+        var journal = new Journal(Layout);
+        journal.End("one", ClusterA);
+        Assert.Empty(Directory.GetFiles(Layout.Root, "journal*"));
+
+        journal.Change("one", ClusterA, entry =>
+        {
+            Assert.Null(ChangeLock.TryOpenExclusively(At("journal.json.lock")));
+            return entry;
+        });
+    }
+
+    [Fact]
+    public void Read_finds_no_procedure_when_the_file_has_just_been_deleted()
+    {
+        // A link without a target exists, but can't be read.
+        File.CreateSymbolicLink(At("journal.json"), At("deleted"));
+
+        Assert.Empty(new Journal(Layout).Read());
+    }
+
     private static JournalEntry Begun(string command, string cluster) => new(command, cluster, [], "first");
 }

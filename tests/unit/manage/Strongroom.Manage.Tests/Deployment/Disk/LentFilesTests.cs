@@ -76,4 +76,44 @@ public sealed class LentFilesTests : EmptyDeployment
         Assert.Equal([false, true], copies.Select(Has));
         Assert.NotEqual(At("new"), lent.Find(At("new")));
     }
+
+    [Fact]
+    public void Copy_is_private_and_is_written_only_for_new_readable_content()
+    {
+        var lent = new LentFiles(Layout);
+        var file = Put("own.key", "key");
+        Directory.CreateDirectory(Layout.Servers);
+        lent.Refresh();
+        Assert.Equal(file, lent.Lend(file));
+        lent.Begin(() => []);
+        var copy = lent.Lend(file);
+        File.SetLastWriteTimeUtc(copy, Now.UtcDateTime);
+
+        lent.Refresh();
+
+        Assert.Equal(Now.UtcDateTime, File.GetLastWriteTimeUtc(copy));
+        Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(copy));
+        File.Delete(file);
+        Directory.CreateDirectory(file);
+        lent.Refresh();
+        Assert.Equal(file, lent.Find(file));
+    }
+
+    [Fact]
+    public void Begin_has_the_lock_and_starts_again_after_a_failure()
+    {
+        var lent = new LentFiles(Layout);
+        var file = Put("own.crt");
+        Directory.CreateDirectory(Layout.Servers);
+        Assert.Throws<IOException>(() => lent.Begin(() => throw new IOException()));
+
+        lent.Begin(() =>
+        {
+            Assert.Null(ChangeLock.TryOpenExclusively(At("lent.lock")));
+            return [file];
+        });
+
+        lent.Refresh();
+        Assert.NotEqual(file, lent.Find(file));
+    }
 }

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Reflection;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Servers.Kms;
 
@@ -16,5 +18,57 @@ public sealed class ParsedFileTests : EmptyDeployment
 
             Assert.Equal(server, parsed.Read(new(file))?.Server);
         }
+    }
+
+    [Theory]
+    [InlineData("nothing", "one")]
+    [InlineData("date", "two")]
+    [InlineData("length", "two")]
+    [InlineData("mode", "two")]
+    [InlineData("path", "two")]
+    [InlineData("link", "two")]
+    public void Settled_content_is_reused_only_for_a_plain_file_that_looks_unchanged(string difference, string server)
+    {
+        var parsed = new ParsedFile<KmsRecord>(KmsJson.Default.KmsRecord);
+        var file = Write("kms.json", "one");
+        if (difference == "link")
+        {
+            file = File.CreateSymbolicLink(At("link"), file).FullName;
+        }
+
+        parsed.Read(new(file));
+        Settle(parsed);
+        parsed.Read(new(file));
+
+        Write("kms.json", "two", ending: difference == "length" ? "\n" : "");
+        switch (difference)
+        {
+            case "date":
+                File.SetLastWriteTimeUtc(file, Now.UtcDateTime);
+                break;
+            case "mode":
+                File.SetUnixFileMode(file, UnixFileMode.UserRead);
+                break;
+            case "path":
+                file = Write("other.json", "two");
+                break;
+        }
+
+        Assert.Equal(server, parsed.Read(new(file))?.Server);
+    }
+
+    // Pretends that the file was first read a minute ago.
+    private static void Settle(ParsedFile<KmsRecord> parsed)
+    {
+        const BindingFlags Hidden = BindingFlags.NonPublic | BindingFlags.Instance;
+        var cached = typeof(ParsedFile<KmsRecord>).GetField("_cached", Hidden)!.GetValue(parsed)!;
+        cached.GetType().GetProperty("Since")!.SetValue(cached, Stopwatch.GetTimestamp() - (60 * Stopwatch.Frequency));
+    }
+
+    private string Write(string name, string server, string ending = "")
+    {
+        var file = Put(name, $$"""{"format":1,"cluster":"{{ClusterA}}","server":"{{server}}"}""" + ending);
+        File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch);
+        return file;
     }
 }

@@ -12,6 +12,7 @@ public sealed class PrivateFileTests : EmptyDeployment
         PrivateFile.Shred(At("link"));
         Assert.Equal("secret", Text(file));
         using var reader = new StreamReader(new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+        File.SetUnixFileMode(file, UnixFileMode.UserRead);
 
         PrivateFile.Shred(file);
 

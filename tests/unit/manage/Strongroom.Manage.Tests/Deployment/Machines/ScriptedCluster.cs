@@ -59,6 +59,8 @@ internal sealed class ScriptedCluster : IAsyncDisposable
     public void Report(string name, MachineState? state) =>
         _ports[name].Answer = state is null ? (503, "away") : (200, JsonSerializer.Serialize(state, MachineJson.Default.MachineState));
 
+    public int CountCallsTo(string name) => _ports[name].Requests.Count;
+
     /// <summary>Makes a machine answer each call with this JSON.</summary>
     public void Answer(string name, string json) => _ports[name].Answer = (200, json);
 

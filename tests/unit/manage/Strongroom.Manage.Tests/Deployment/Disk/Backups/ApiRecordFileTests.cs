@@ -1,5 +1,6 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Backups;
@@ -59,5 +60,24 @@ public sealed class ApiRecordFileTests : EmptyDeployment
         file.WriteReplacedAccounts(["111122223333", "444455556666"]);
 
         Assert.Equal("111122223333 444455556666", string.Join(' ', file.ReadReplacedAccounts()!));
+    }
+
+    [Fact]
+    public void Invalid_JSON_is_refused_with_the_path_of_its_file()
+    {
+        var path = Put(Layout.ApiFile, "{");
+        var cache = new ParsedFile<ApiRecord>(ApiJson.Default.ApiRecord);
+
+        Refused($"{path} can't be read", () => new ApiRecordFile(Layout).Read());
+        Refused($"{path} can't be read", () => VersionedFile.Read(path, cache));
+        Assert.Equal($"{path} is incomplete.", VersionedFile.Unusable(path, format: 1, newestFormat: 1).Message);
+    }
+
+    [Fact]
+    public void Lock_creates_a_missing_folder()
+    {
+        new ApiRecordFile(new(At("new"))).Lock().Dispose();
+
+        Assert.Equal("cloudhsm-api.json.lock", Names("new"));
     }
 }

@@ -48,4 +48,17 @@ public sealed class BackupFileTests : EmptyDeployment
         Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(At("new")));
         Assert.Equal("", Text("earlier"));
     }
+
+    [Theory]
+    [InlineData("../cluster", HsmA, "is not a cluster id")]
+    [InlineData(ClusterA, "../hsm", "is not an HSM id")]
+    public void Read_refuses_an_invalid_id(string cluster, string hsm, string reason) =>
+        Refused(reason, () => BackupFile.Read(Put("one", $"strongroom-backup 1 {cluster} {hsm} FIPS file time\n")));
+
+    [Fact]
+    public void Read_refuses_a_folder_but_accepts_an_invalid_time()
+    {
+        Refused("can't be read", () => BackupFile.Read(Layout.Root));
+        Assert.Null(BackupFile.Read(Put("one", $"strongroom-backup 1 {ClusterA} {HsmA} FIPS file time\n")).Made);
+    }
 }

@@ -15,7 +15,9 @@ public sealed class BackupPositionTests : EmptyDeployment
         Assert.Equal(new BackupPosition(1, 5) { UnusableKeys = 4 }, BackupPosition.Find(Layout, At("two")));
         Assert.Null(BackupPosition.Find(Layout, Put("other", "other content")));
         Assert.Null(BackupPosition.Read(Put("damaged", "1 x")));
+        Assert.Null(BackupPosition.Read(Put("damaged", "x 1")));
         Assert.Equal((2UL, 7UL, 9UL), BackupPosition.Order(position));
+        Assert.Equal((0UL, 0UL, 0UL), BackupPosition.Order(null));
     }
 
     [Fact]

@@ -8,6 +8,10 @@ public sealed class BackupSharesTests : EmptyDeployment
     [InlineData("""{"set":{"id":"s","threshold":3}}""", 0, true)]
     [InlineData("""{"set":{"id":"s","threshold":3}}""", 1, false)]
     [InlineData("""{"set":{"id":"s"}}""", 0, false)]
+    [InlineData("""{"set":{"threshold":3}}""", 0, false)]
+    [InlineData("""{"set":{"id":1,"threshold":3}}""", 0, false)]
+    [InlineData("""{"set":{},"set":{}}""", 0, false)]
+    [InlineData("{}", 0, false)]
     [InlineData("binary", 0, false)]
     public void Read_returns_only_a_complete_set(string frame, int missingBytes, bool isSet)
     {

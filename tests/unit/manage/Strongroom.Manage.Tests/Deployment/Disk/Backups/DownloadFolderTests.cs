@@ -61,4 +61,16 @@ public sealed class DownloadFolderTests : EmptyDeployment
 
     [Fact]
     public void Missing_root_key_is_not_copied() => Assert.Null(new DownloadFolder(At("download")).CopyHiddenRootKey(At("missing"), _ => false));
+
+    [Fact]
+    public void Readable_root_key_is_checked_by_its_full_path_and_needs_no_folder()
+    {
+        var key = Put("root.key");
+        var folder = new DownloadFolder(At("download"));
+
+        Assert.Null(folder.CopyHiddenRootKey(Path.Combine(Layout.Client, "../root.key"), file => file == key));
+        folder.DeleteDownloads();
+
+        Assert.False(Has("download"));
+    }
 }

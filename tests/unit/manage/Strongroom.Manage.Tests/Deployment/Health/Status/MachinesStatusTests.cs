@@ -80,6 +80,94 @@ public sealed class MachinesStatusTests
         Assert.StartsWith("No machine has reported", MachinesStatus.Of([Healthy.Machine("a") with { State = null }], 0, null).Summary);
     }
 
+    [Theory]
+    [InlineData(false, 1, "The link between two machines is slow")]
+    [InlineData(false, 0, "One more failure stops the service.")]
+    [InlineData(true, 1, "c is slow, so")]
+    [InlineData(true, 0, "One more failure stops the service.")]
+    public void Summary_names_slowness_only_while_a_machine_is_spare(bool isSlow, int spare, string summary)
+    {
+        var third = Healthy.Machine("c", FindingKind.OneLinkSlow);
+        third = third with { State = third.State! with { Apis = MachineState.Failing, Speed = new(default, isSlow) } };
+
+        var status = MachinesStatus.Of([Healthy.Machine("a"), Healthy.Machine("b"), third], spare, null);
+
+        Assert.StartsWith(summary, status.Summary, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Half_of_the_members_are_not_a_running_majority()
+    {
+        var status = Status("voter voter - -", -1, alarm: null);
+
+        Assert.StartsWith("The service is stopped here", status.Summary, StringComparison.Ordinal);
+        Assert.Equal("hsm-m0 hsm-m1 hsm-m2 hsm-m3", string.Join(' ', status.Hsms));
+    }
+
+    [Fact]
+    public void Empty_list_of_machines_does_not_count_as_a_stopped_service()
+    {
+        var status = MachinesStatus.Of([], -1, null);
+
+        Assert.Equal((0, true), (status.SpareMachines, status.HasLeader));
+    }
+
+    [Fact]
+    public void Removal_is_not_suggested_while_no_machine_serves()
+    {
+        var own = Healthy.Machine("a") with { IsOwn = true, State = null };
+
+        Assert.False(MachinesStatus.Of([own, Healthy.Silent("b", PortState.Closed)], 0, null).MayRemove);
+    }
+
+    [Fact]
+    public void Own_findings_keep_the_alarm_and_can_restore_the_spare_machine()
+    {
+        var own = Healthy.Machine("a") with { IsOwn = true };
+        own = own with { State = own.State! with { Apis = MachineState.Failing } };
+        var reported = MachinesStatus.Of([own, Healthy.Machine("b")], 1, "etcd is full");
+
+        var agreeing = reported.AgreeingWith(new([]), []);
+
+        Assert.Equal((0, 1), (reported.SpareMachines, agreeing.SpareMachines));
+        Assert.Equal("etcd is full", agreeing.Alarm);
+    }
+
+    [Fact]
+    public void Row_has_dashes_when_its_machine_is_silent_or_removed()
+    {
+        var silent = Healthy.Silent("b", PortState.Unreachable);
+        var machine = silent.Machine with { Zone = "zone" };
+        var lost = MachineStatus.Of(silent with { Machine = machine }, mayRemove: true);
+        var removed = MachinesStatus.OfRemoved(machine).Machines[0];
+
+        foreach (var row in new[] { lost, removed })
+        {
+            Assert.Equal(("b", "zone", "192.0.2.1"), (row.Name, row.Zone, row.Address));
+            Assert.Equal(("-", "-", "-"), (row.Store, row.Hsm, row.Apis));
+            Assert.False(row.IsAccepting || row.Works);
+        }
+    }
+
+    [Fact]
+    public void Row_has_the_first_fault_and_no_warning()
+    {
+        var warned = Healthy.Machine("b", FindingKind.FewApprovers);
+        var failing = Healthy.Machine("b", FindingKind.DiskFull) with { ClockFault = "ahead" };
+
+        Assert.Null(MachineStatus.Of(warned, mayRemove: true).Trouble);
+        Assert.Equal("ahead", MachineStatus.Of(failing, mayRemove: true).Trouble);
+    }
+
+    [Fact]
+    public void Row_calls_an_HSM_late_when_its_servers_still_serve()
+    {
+        var seen = Healthy.Machine("b");
+        seen = seen with { State = seen.State! with { Hsm = MachineState.WithoutStore, Faults = null } };
+
+        Assert.Equal(MachineState.NoAnswer, MachineStatus.Of(seen, mayRemove: true).Hsm);
+    }
+
     private static MachinesStatus Status(string members, int spare, string? alarm) => MachinesStatus.Of([.. members.Split(' ').Select(Observe)], spare, alarm);
 
     private static ObservedMachine Observe(string store, int at) =>

@@ -50,9 +50,18 @@ internal sealed class ScriptedMembers : IEtcdAdministrator
     /// <summary>Runs during each defragmentation.</summary>
     public Func<Task> Defragment { get; set; } = () => Task.CompletedTask;
 
+    /// <summary>Runs each time that a member is asked for its status.</summary>
+    public Action BeforeStatus { get; set; } = () => { };
+
+    public bool RefusesAlarmList { get; set; }
+
     public void Change(int at, Func<MemberStatus, MemberStatus> change) => Answers[All[at].EtcdAddress] = change(Answers[All[at].EtcdAddress]);
 
-    public Task<MemberStatus?> FindStatusAsync(string member, CancellationToken cancel) => Task.FromResult(Answers.GetValueOrDefault(member));
+    public Task<MemberStatus?> FindStatusAsync(string member, CancellationToken cancel)
+    {
+        BeforeStatus();
+        return Task.FromResult(Answers.GetValueOrDefault(member));
+    }
 
     public Task<ListedMember[]> ListAsync(string voter, CancellationToken cancel) =>
         CutOff.Contains(voter) ? throw new StoreAwayException("no majority") : Task.FromResult(Listed.ToArray());
@@ -78,7 +87,8 @@ internal sealed class ScriptedMembers : IEtcdAdministrator
     public Task DefragmentAsync(string voter, CancellationToken cancel) =>
         Task.WhenAll(NoteAsync(voter, "defragments"), Defragment());
 
-    public Task<(ulong Member, bool IsOfQuota)[]> ListAlarmsAsync(string voter, CancellationToken cancel) => Task.FromResult(Alarms.ToArray());
+    public Task<(ulong Member, bool IsOfQuota)[]> ListAlarmsAsync(string voter, CancellationToken cancel) =>
+        RefusesAlarmList ? throw new StoreAwayException("no majority") : Task.FromResult(Alarms.ToArray());
 
     public Task EndAlarmAsync(string voter, ulong member, bool isOfQuota, CancellationToken cancel)
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Health.Status.OfMachines;
@@ -43,6 +44,9 @@ public sealed class MachinesReaderTests(TestHsm hsm)
 
         cluster.Members.Alarms[0] = (1, false);
         Assert.Contains("damaged member", (await ReadAsync(cluster)).Alarm);
+
+        cluster.Members.RefusesAlarmList = true;
+        Assert.Null((await ReadAsync(cluster)).Alarm);
 
         // The member still names itself as the leader.
         cluster.Members.CutOff.Add(cluster.All[0].EtcdAddress);
@@ -90,6 +94,14 @@ public sealed class MachinesReaderTests(TestHsm hsm)
 
         Assert.Equal((PortState.Closed, false), (lost.Ports, lost.IsMemberRunning));
         Assert.Equal(reachedBy, lost.ReachedBy);
+        Assert.Contains(third.Requests, request => request.Path == "/closed-ports?machine=c");
+
+        // A machine whose HSM accepts connections is neither down nor cut off.
+        using var ofHsm = new TcpListener(IPAddress.Parse(lost.Machine.Address), HsmAddress.Port);
+        ofHsm.Start();
+        var busy = (await ReadAsync(cluster)).Observed[2];
+        Assert.Equal((PortState.Open, false), (busy.Ports, busy.IsMemberRunning));
+        Assert.Null(busy.ReachedBy);
     }
 
     [Fact]
@@ -124,12 +136,56 @@ public sealed class MachinesReaderTests(TestHsm hsm)
         await using var cluster = new ScriptedCluster(hsm, "leader voter");
         cluster.Report("a", null);
         await RequireAsync();
+        Assert.Equal(2, cluster.CountCallsTo("a"));
 
         cluster.Report("b", ScriptedCluster.Serving with { IsDiskFull = true });
 
         Assert.Equal("The disk of b is full.", (await Assert.ThrowsAsync<RefusalException>(RequireAsync)).Message);
 
         Task RequireAsync() => MachinesReader.RequireDiskRoomAsync(cluster.All, TestContext.Current.CancellationToken);
+    }
+
+    [Fact]
+    public async Task Second_look_decides_only_when_a_running_part_may_have_missed_its_deadline()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader");
+        var serving = ScriptedCluster.Serving;
+
+        Assert.False(await LooksAgainAsync(serving));
+        Assert.False(await LooksAgainAsync(serving with { Hsm = "sealed", Apis = MachineState.Failing }));
+        Assert.True(await LooksAgainAsync(null));
+        Assert.True(await LooksAgainAsync(serving with { Hsm = MachineState.WithoutStore }));
+        Assert.True(await LooksAgainAsync(serving with { Apis = MachineState.Failing }));
+
+        // An election can end soon, but not without a running majority.
+        cluster.Members.Change(0, status => status with { Leader = 0 });
+        Assert.True(await LooksAgainAsync(serving));
+        cluster.Members.Answers.Clear();
+        Assert.False(await LooksAgainAsync(serving));
+
+        async Task<bool> LooksAgainAsync(MachineState? first)
+        {
+            var reports = new Queue<MachineState?>([first, serving with { Version = "second" }]);
+            cluster.Members.BeforeStatus = () => cluster.Report("a", reports.Dequeue());
+            return (await ReadAsync(cluster)).Machines[0].Version == "second";
+        }
+    }
+
+    [Fact]
+    public async Task Silent_member_is_asked_again_when_it_accepts_connections()
+    {
+        await using var cluster = new ScriptedCluster(hsm, "leader voter silent");
+        using var member = new TcpListener(IPAddress.Parse(cluster.All[2].Address), MemberProgram.ClientPort);
+        member.Start();
+        var questions = 0;
+        cluster.Members.BeforeStatus = () => questions++;
+        cluster.Members.Change(1, one => one with { UsedBytes = MemberProgram.KmsQuotaBytes + 1 });
+
+        var status = await ReadAsync(cluster);
+
+        Assert.Equal((MachineStatus.Silent, true), (status.Observed[2].Store, status.Observed[2].IsMemberRunning));
+        Assert.Equal(2 * cluster.All.Length, questions);
+        Assert.Contains("KMS's limit", status.Alarm);
     }
 
     private static Task<MachinesStatus> ReadAsync(ScriptedCluster cluster) => MachinesReader.ReadAsync(cluster.List, TestContext.Current.CancellationToken);

@@ -76,4 +76,50 @@ public sealed class ObservedMachineTests
         Assert.Equal(0, MachinesStatus.Of([Own, second, Healthy.Silent("c", PortState.Open)], 1, null).SpareMachines);
         Assert.Equal(1, MachinesStatus.Of([Own, second, Healthy.Machine("c")], 1, null).SpareMachines);
     }
+
+    [Fact]
+    public void Advice_removes_neither_this_machine_nor_one_that_runs()
+    {
+        var own = Healthy.Silent("a", PortState.Closed) with { IsOwn = true };
+        var lost = Healthy.Silent("b", PortState.Closed);
+        lost = lost with { Machine = lost.Machine with { IsStolen = true } };
+
+        var rows = MachinesStatus.Of([own, lost, Healthy.Machine("c")], 0, null).Machines;
+
+        Assert.Equal("Read the cause: strongroom logs --hsm servers", rows[0].Remedy);
+        Assert.StartsWith("On b, run: strongroom up\n", rows[1].Remedy, StringComparison.Ordinal);
+        Assert.EndsWith("run: strongroom machine delete b --stolen", rows[1].Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Cut_link_names_the_machine_that_still_has_a_connection()
+    {
+        var seen = Healthy.Silent("b", PortState.Unreachable) with { ReachedBy = "c" };
+
+        var finding = Assert.Single(seen.Diagnose(mayRemove: true));
+
+        Assert.Equal("this machine can't reach it, although c can", finding.Text);
+        Assert.Equal(FindingKind.LinkCut.Step, finding.Remedy);
+    }
+
+    [Fact]
+    public void Member_of_etcd_has_only_its_most_specific_fault()
+    {
+        var silent = Healthy.Machine("b") with { Store = MachineStatus.Silent };
+        var suspended = silent with { State = silent.State! with { IsMemberSuspended = true } };
+
+        Assert.Equal("On b, run: strongroom status", FaultOf(silent).Remedy);
+        Assert.Equal(FindingKind.MemberDamaged, FaultOf(suspended).Kind);
+        Assert.Equal(FindingKind.MemberCutOff, FaultOf(suspended with { Store = MachineStatus.NoMajority }).Kind);
+
+        static Finding FaultOf(ObservedMachine seen) => Assert.Single(seen.Diagnose(mayRemove: true));
+    }
+
+    [Fact]
+    public void Wrong_clock_does_not_hide_other_reported_faults()
+    {
+        var seen = Healthy.Machine("b", FindingKind.DiskFull) with { ClockFault = "ahead" };
+
+        Assert.Contains(seen.Diagnose(mayRemove: true), finding => finding.Kind == FindingKind.DiskFull);
+    }
 }
