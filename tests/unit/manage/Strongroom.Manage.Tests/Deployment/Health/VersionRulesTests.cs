@@ -61,6 +61,12 @@ public sealed class VersionRulesTests
         Assert.Equal(found, VersionRules.Find(status, "0.2.0").Select(one => $"{one.Subject}: {one.Remedy}").SingleOrDefault());
     }
 
+    [Theory]
+    [InlineData("0.1.0", "0.2.0", "To use the installed version, run:\nstrongroom upgrade --dir /srv")]
+    [InlineData("0.2.0", "0.1.0", "Install 0.2.0 on its machine, and run `strongroom upgrade` there.")]
+    public void Older_hsm_is_upgraded_on_its_own_machine(string own, string remote, string remedy) =>
+        Assert.Equal(remedy, Assert.Single(Find("0.2.0", own, servers: null, remote)).Remedy);
+
     private static IEnumerable<Finding> Find(string installed, string? hsm, string? servers, string? remote)
     {
         var status = new DeploymentStatus(

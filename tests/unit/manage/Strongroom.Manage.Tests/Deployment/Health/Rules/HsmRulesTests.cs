@@ -201,6 +201,50 @@ public sealed class HsmRulesTests
         );
     }
 
+    [Fact]
+    public void Sealed_hsm_stops_calls_beside_a_serving_one_and_belongs_to_no_procedure()
+    {
+        var finding = Find(Healthy.Hsm with { State = HsmRunState.Sealed }, Other)[0];
+
+        Assert.Equal(FindingKind.HsmSealed.Stops, finding.Stops);
+        Assert.Null(finding.Origin);
+        Assert.Null(Find(Healthy.Hsm with { State = HsmRunState.Unaccepted })[0].NewCluster);
+    }
+
+    [Fact]
+    public void Full_log_missing_probe_and_missing_keys_name_their_hsm()
+    {
+        var full = Found.Hsm with { Report = new() { Module = new() { Audit = new(0, 100, false, true) } } };
+        var lacking = Found.Hsm with { Report = new() { Module = new() { LacksKmsKeys = true } } };
+        var probes = new Dictionary<string, HsmProbe?> { ["k"] = null };
+
+        var findings = HsmRules.Find(new(Found.With(full, lacking with { Hsm = "k" }), default) { Probes = probes });
+
+        string[] expected =
+        [
+            "[h] h uses no key, because its audit log is full or can't be written",
+            "[k] k says that it serves at 192.0.2.1, but this machine could not try a key there",
+            "[k] k lacks the KMS's domain keys, so it can't replace the other HSMs",
+        ];
+        Assert.Equal(expected, findings.Select(finding => $"[{finding.Subject}] {finding.Text}").ToArray());
+    }
+
+    [Fact]
+    public void One_working_probe_is_enough_to_blame_a_machine_that_was_probed()
+    {
+        var unprobed = new HsmDescription("hsm-b", CloudHsmState.Active, "", "", "");
+        var status = Found.With() with
+        {
+            Machines = Healthy.Status.Machines,
+            Elsewhere = [unprobed, unprobed with { Hsm = "hsm-c", Cause = "refused" }],
+        };
+        var probes = new Dictionary<string, HsmProbe?> { ["h"] = new("c", ""), ["k"] = null };
+
+        var finding = Assert.Single(HsmRules.Find(new(status, default) { Probes = probes }));
+
+        Assert.EndsWith("On c, run: strongroom status", finding.Remedy, StringComparison.Ordinal);
+    }
+
     private static Finding[] Find(params HsmStatus[] hsms) =>
         [.. HsmRules.Find(new HealthFacts(Healthy.Status with { Hsms = [.. hsms] }, DateTimeOffset.UnixEpoch))];
 }

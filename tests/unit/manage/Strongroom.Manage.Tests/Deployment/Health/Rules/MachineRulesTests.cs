@@ -113,6 +113,10 @@ public sealed class MachineRulesTests
 
         Assert.Equal(("y", "y"), (finding.Subject, finding.Machine));
         Assert.StartsWith("the machine of y: ", finding.Text, StringComparison.Ordinal);
+
+        // PeerWatch reports this machine's clock.
+        var agreeing = wrong with { Hsm = "x", Zone = "b" };
+        Assert.Empty(MachineRules.Find(Found.With() with { Elsewhere = [wrong, agreeing] }));
     }
 
     [Fact]
@@ -138,6 +142,28 @@ public sealed class MachineRulesTests
         var finding = MachineRules.Find(Of(-1, null, [.. machines])).SingleOrDefault(one => one.Subject == "etcd");
 
         Assert.Equal(silent, finding?.Text.Split(": ")[^1]);
+    }
+
+    [Fact]
+    public void Own_fault_keeps_its_remedy_beside_other_reported_faults()
+    {
+        var status = Of(1, null, Own with { ClockFault = "ahead" }, Healthy.Machine("b"), Healthy.Machine("c"));
+
+        var findings = MachineRules.Find(status with { Reported = [new(FindingKind.DiskFull, "disk", "full")] });
+
+        Found.AssertAre(findings, "clock-wrong [a] the machine a: ahead");
+    }
+
+    [Fact]
+    public void Lost_machine_is_kept_while_the_store_is_forked()
+    {
+        var status = Of(0, null, Own, Healthy.Machine("b"), Healthy.Silent("c", PortState.Unreachable));
+
+        var findings = MachineRules.Find(status with { Forks = [new("cluster", "commits are missing", [])] });
+
+        var lost = Assert.Single(findings, finding => finding.Kind == FindingKind.MachineUnreachable);
+        Assert.Contains("Don't remove it", lost.Remedy, StringComparison.Ordinal);
+        Assert.DoesNotContain(MachineRules.Find(status), finding => finding.Kind == FindingKind.NoSpareMachine);
     }
 
     private static DeploymentStatus Of(int spareVoters, string? alarm, params ObservedMachine[] machines) =>

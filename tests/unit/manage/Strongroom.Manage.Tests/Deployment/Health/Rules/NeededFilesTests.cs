@@ -1,5 +1,7 @@
 using System.Net;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Rules;
@@ -127,6 +129,50 @@ public sealed class NeededFilesTests : IDisposable
         var findings = NeededFiles.Check(machine.Layout, new(machine.Layout.Root, 1, [Healthy.Hsm with { State = state }]));
 
         Assert.Equal(isNamed, findings.Any(one => one.Kind == FindingKind.KeyFileMissing && one.Subject == machine.List.Files.DataOf("store")));
+    }
+
+    [Fact]
+    public void Damaged_records_are_named_while_the_endpoint_serves()
+    {
+        new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+        var folder = new EndpointFiles(_layout).Folder;
+        File.WriteAllText(Path.Combine(folder, DeploymentRecords.FileName), new string('x', 200));
+
+        Assert.Equal(folder, Assert.Single(FindLost(new(_layout.Root, 1, []) { Endpoint = new("", "", true, "") })));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Unusable_certificate_of_the_endpoint_causes_one_finding(bool isLost)
+    {
+        new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);
+        var certificate = new EndpointFiles(_layout).Certificate;
+        File.WriteAllText(certificate, "damaged");
+        if (isLost)
+        {
+            File.Delete(certificate);
+        }
+
+        var findings = NeededFiles.Check(_layout, new(_layout.Root, 1, []) { Endpoint = new("", "", true, "") });
+
+        Assert.Equal(FindingKind.KeyFileMissing, Assert.Single(findings).Kind);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Machine_key_is_named_when_it_is_damaged_or_belongs_to_another_certificate(bool isDamaged)
+    {
+        using var machine = new MachineFolder();
+        machine.AddMember();
+        var files = machine.List.Files;
+        var (otherKey, _) = MemberFiles.Generate("other", IPAddress.Loopback);
+        File.WriteAllText(files.Key, isDamaged ? "damaged" : otherKey);
+
+        var finding = Assert.Single(NeededFiles.Check(machine.Layout, new(machine.Layout.Root, 1, [])));
+
+        Assert.Equal((FindingKind.MachineKeyDamaged, files.Key), (finding.Kind, finding.Subject));
     }
 
     private string[] FindLost(DeploymentStatus status) =>

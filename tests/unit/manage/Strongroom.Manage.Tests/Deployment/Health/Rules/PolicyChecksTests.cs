@@ -97,4 +97,44 @@ public sealed class PolicyChecksTests : EmptyDeployment
         Assert.Equal((FindingKind.OutdatedPolicy, "outdated"), (found[1].Kind, found[1].Text));
         Assert.Empty(PolicyChecks.Find(Layout, kms: null));
     }
+
+    [Fact]
+    public void Find_names_the_idle_statements_of_a_trust_policy()
+    {
+        const string Trust = """
+            {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"sts:AssumeRoleWithWebIdentity",
+            "Principal":{"Federated":"arn:aws:iam::444455556666:oidc-provider/old.example"}}]}
+            """;
+        new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        var identities = new EndpointFiles(Layout).Identities;
+        var account = identities.Read().Record.Accounts[0];
+        const string Id = "AROAAAAAAAAAAAAAAAAAA";
+        identities.Change(all => all with { Roles = [new(account, "job", Id, Now, Trust, [], 3600)] });
+
+        var idle = PolicyChecks.Find(Layout, kms: null).Where(finding => finding.Kind == FindingKind.IdleStatement);
+
+        var expected = $"the trust policy of arn:aws:iam::{account}:role/job: its Federated principals are not";
+        Assert.Contains(idle, finding => finding.Text.StartsWith(expected, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Control_characters_of_a_policy_are_not_printed()
+    {
+        var found = PolicyChecks.Find(Layout, new(null, null, [], false, [], new()) { IdleStatements = ["a\rb"] });
+
+        Assert.Equal("a?b", Assert.Single(found).Text);
+    }
+
+    [Fact]
+    public void Only_a_backup_with_a_policy_is_named()
+    {
+        var shared = Entry("backup-bbbbbbbbbbb", "xx-central-1") with { Policy = "{" };
+        BackupEntry[] backups = [Entry("backup-aaaaaaaaaaa", "xx-central-1"), shared];
+        new ApiRecordFile(Layout).Write(ApiRecord.Empty with { Backups = [.. backups] });
+
+        var finding = Assert.Single(PolicyChecks.FindInBackups(Layout));
+
+        Assert.Equal(FindingKind.OutdatedPolicy, finding.Kind);
+        Assert.StartsWith($"the policy of {shared.Arn}: ", finding.Text, StringComparison.Ordinal);
+    }
 }

@@ -1,5 +1,7 @@
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Rules;
+using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Manage.Tests.Deployment.Health.Rules;
 
@@ -34,4 +36,31 @@ public sealed class ProcedureRulesTests
     [InlineData("machine recover")]
     public void Procedure_that_needs_approvals_asks_for_all_admins(string command) =>
         Assert.StartsWith("Each admin who must approve", ProcedureRules.Unfinished(command, "load", "again").Remedy, StringComparison.Ordinal);
+
+    [Fact]
+    public void Diagnosis_adds_the_procedure_to_the_faults_of_the_host_and_of_new_hsms()
+    {
+        var empty = new HealthFacts(Found.With(), default);
+        var blank = new HealthFacts(Found.With(Healthy.Hsm with { State = HsmRunState.Initialized }), default);
+
+        AssertExplained(empty, FindingKind.NoHsm);
+        AssertExplained(blank, FindingKind.HsmNotSetUp);
+
+        static void AssertExplained(HealthFacts facts, FindingKind kind)
+        {
+            var command = Assert.Single(facts.Diagnose().Of(kind)).Remedy!;
+            var unfinished = facts with { Checked = [ProcedureRules.Unfinished("init", "load", command)] };
+            Assert.Equal($"To continue, run:\n{command}", Assert.Single(unfinished.Diagnose().Of(kind)).Remedy);
+        }
+    }
+
+    [Fact]
+    public void Begun_move_does_not_turn_another_procedure_into_a_fault()
+    {
+        using var machine = new MachineFolder();
+        machine.AddMember();
+        new NextIdentity(machine.List.Files).BeginUse();
+
+        Assert.Empty(ProcedureRules.OfBegunMove(machine.Layout, new("restore", "", [], "load")));
+    }
 }

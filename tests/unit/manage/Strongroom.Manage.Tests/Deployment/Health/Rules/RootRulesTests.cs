@@ -89,4 +89,15 @@ public sealed class RootRulesTests
         static HsmDescription Other(string hsm, string cluster, string set) =>
             new(hsm, CloudHsmState.Active, "", "there", "zone") { Probe = new(cluster, "", default, set) };
     }
+
+    [Fact]
+    public void Copy_of_the_root_key_is_no_leftover_while_the_root_is_a_file()
+    {
+        var hsm = Found.Hsm with { RootOfTrust = RootsOfTrust.InFile };
+        var roots = new Dictionary<string, RootFacts> { ["h"] = new(KeyCopy: "copy") };
+
+        var finding = Assert.Single(RootRules.Find(new(Found.With(hsm), default) { Roots = roots }));
+
+        Assert.Equal((FindingKind.RootInFile, "h"), (finding.Kind, finding.Subject));
+    }
 }

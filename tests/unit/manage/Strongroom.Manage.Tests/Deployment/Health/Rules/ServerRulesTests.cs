@@ -162,6 +162,8 @@ public sealed class ServerRulesTests
 
         Assert.True(IsNamed(status) && IsNamed(status with { Machines = null }));
         Assert.All(doubtful, one => Assert.False(IsNamed(one)));
+        var remedy = ServerRules.Find(new(status, default)).Last().Remedy;
+        Assert.EndsWith($"delete --dir /nonexistent --cluster {hsm.Cluster} x", remedy, StringComparison.Ordinal);
 
         static bool IsNamed(DeploymentStatus seen) => ServerRules.Find(new(seen, default)).Any(finding => finding.Kind == FindingKind.KmsServerWithoutMachine);
     }

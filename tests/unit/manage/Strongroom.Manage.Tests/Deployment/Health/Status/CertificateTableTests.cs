@@ -80,6 +80,16 @@ public sealed class CertificateTableTests : IDisposable
         Assert.Equal("anchor", Assert.Single(rows).Source);
     }
 
+    [Fact]
+    public async Task Member_has_no_date_when_the_client_certificate_is_lost_or_its_address_is_invalid()
+    {
+        var (endpoint, lost) = (MemberProgram.ClientAddress($"{TestHsm.RandomLoopback()}"), _machine.PathOf("lost"));
+        var access = new EtcdAccess([endpoint], lost, lost, lost);
+
+        Assert.Null(await MemberCertificate.AskExpiryAsync(endpoint, access, Cancel));
+        Assert.Null(await MemberCertificate.AskExpiryAsync("[", access, Cancel));
+    }
+
     private static DateTimeOffset Year(int year) => new(year, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     // The certificates are valid for ten years.

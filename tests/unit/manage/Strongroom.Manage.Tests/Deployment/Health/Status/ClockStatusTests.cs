@@ -67,6 +67,25 @@ public sealed class ClockStatusTests
         }
     }
 
+    [Fact]
+    public void Second_jump_adds_its_delay_and_is_dated_by_the_clock_before_it()
+    {
+        var time = At(uptime: 5, ahead: 10).Look(Boot, TimeSpan.FromDays(6), Start + TimeSpan.FromDays(21));
+
+        var status = ClockStatus.Of(time)!;
+
+        Assert.Equal(TimeSpan.FromDays(15), status.Late);
+        Assert.Equal(Start + TimeSpan.FromDays(15), status.Jumped);
+    }
+
+    [Fact]
+    public void Correction_of_a_slow_clock_delays_the_deletions_that_began_meanwhile()
+    {
+        var time = At(uptime: 5, ahead: -4).Look(Boot, TimeSpan.FromDays(6), Start + TimeSpan.FromDays(6));
+
+        Assert.Equal(TimeSpan.FromDays(4), ClockStatus.Of(time)!.Late);
+    }
+
     private static TimeRecord At(int uptime, int ahead) =>
         TimeRecord
             .Begin(Boot, TimeSpan.FromDays(1), Start + TimeSpan.FromDays(1), Start + TimeSpan.FromDays(1))

@@ -47,5 +47,12 @@ public sealed class DeploymentStatusTests
         static DeploymentStatus With(BackupProblemKind problem) => Healthy.Status with { Backups = [new("", "", null, null, [new(problem, "", true)])] };
     }
 
+    [Fact]
+    public void States_are_printed_as_AWS_names_them_or_as_a_number()
+    {
+        Assert.Equal("CREATE_IN_PROGRESS", CloudHsmState.CreateInProgress.ToText());
+        Assert.Equal("state 999", ((HsmRunState)999).ToText());
+    }
+
     private static DeploymentStatus Of(params HsmStatus[] hsms) => new("/srv", 1, hsms);
 }

@@ -54,4 +54,26 @@ public sealed class KmsKeyArrivalTests
         Assert.Equal(other.Name, Assert.Single(await arrival.FindOthersLackingAsync(own.Deployed, TestContext.Current.CancellationToken)));
         Assert.Empty(await arrival.FindOthersLackingAsync(Joined, TestContext.Current.CancellationToken));
     }
+
+    [Theory]
+    [InlineData(HsmState.Failed, 0, "yet: broken.")]
+    [InlineData(HsmState.Active, 61, "yet: it lacks the KMS's domain keys")]
+    public async Task Wait_ends_with_the_cause_when_the_HSM_fails_or_is_late(HsmState state, int seconds, string cause)
+    {
+        await using var site = new ScriptedHsms();
+        var (hsm, clock, cancel) = (site.Add(), new TestClock(), TestContext.Current.CancellationToken);
+        hsm.Report = hsm.Report with { Cause = "broken" };
+        hsm.Report = hsm.Report with { Module = new() { LacksKmsKeys = true } };
+        hsm.Enter(state);
+        hsm.On<GetHsmReportRequest, GetHsmReportReply>(_ =>
+        {
+            clock.Advance(TimeSpan.FromSeconds(seconds));
+            return new(HsmReport.Format, hsm.Report.Encode());
+        });
+
+        var waiting = new KmsKeyArrival(site.Layout, clock).WaitAsync(hsm.Deployed, cancel);
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => waiting.WaitAsync(Waiting.Limit, cancel));
+        Assert.Contains(cause, refusal.Message, StringComparison.Ordinal);
+    }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
@@ -150,4 +151,72 @@ public sealed class ReadinessTests
         Assert.Equal((hsm.Name, state, SupervisorVerb.Reload), (status.Hsm, status.State, supervisor.Verbs.First()));
         Assert.InRange(status.Starts, minStarts, maxStarts);
     }
+
+    [Fact]
+    public async Task Start_corrects_the_environment_and_stops_waiting_for_the_servers_after_ten_seconds()
+    {
+        await using var site = new ScriptedHsms();
+        site.Add();
+        var clock = new TestClock();
+        await File.WriteAllTextAsync(site.Layout.EnvironmentFile, "export STRONGROOM_DIR=/former\n", Cancel);
+        using var pidFile = PidFile.TryTake(site.Layout, TimeProvider.System);
+        await using var supervisor = new ScriptedSupervisor(site.Layout.SupervisorSocket);
+        await using var servers = new ScriptedSupervisor(site.Layout.ServersSocket);
+        servers.Children = () =>
+        {
+            clock.Advance(TimeSpan.FromSeconds(servers.Verbs.Last() == SupervisorVerb.Report ? 11 : 0));
+            return [new("vault", ChildState.Waiting, 0, 1, "")];
+        };
+
+        var status = await new Readiness(site.Layout, clock).StartAsync(Cancel).WaitAsync(Waiting.Limit, Cancel);
+
+        Assert.Equal((true, false), (status.IsServing, status.ServersServe));
+        Assert.Equal(site.Layout.Root, ShellEnvironment.FindRoot(site.Layout));
+    }
+
+    [Theory]
+    [InlineData(null, 61)]
+    [InlineData("store move", 0)]
+    public async Task Wait_for_an_hsm_ends_after_a_minute_or_while_its_store_moves(string? transfer, int seconds)
+    {
+        await using var site = new ScriptedHsms();
+        var (hsm, clock) = (site.Add(), new TestClock());
+        site.Folder.AddMember();
+        site.Folder.ChangeMember(member => member with { Transfer = transfer });
+        hsm.Enter(HsmState.Sealed);
+        hsm.On<GetHsmReportRequest, GetHsmReportReply>(_ =>
+        {
+            clock.Advance(TimeSpan.FromSeconds(seconds));
+            return new(HsmReport.Format, hsm.Report.Encode());
+        });
+        await using var supervisor = new ScriptedSupervisor(site.Layout.SupervisorSocket);
+
+        var starting = new Readiness(site.Layout, clock).StartOneAsync(hsm.Name, Cancel);
+
+        Assert.False((await starting.WaitAsync(Waiting.Limit, Cancel)).IsServing);
+    }
+
+    [Fact]
+    public async Task Wait_continues_while_the_hsm_has_no_socket()
+    {
+        await using var site = new ScriptedHsms();
+        var hsm = site.Add();
+        var socket = new FileInfo(hsm.Link).LinkTarget!;
+        hsm.Stop();
+        using var pidFile = PidFile.TryTake(site.Layout, TimeProvider.System);
+        await using var supervisor = new ScriptedSupervisor(site.Layout.SupervisorSocket);
+        supervisor.Children = () =>
+        {
+            if (supervisor.Verbs.Count == 3)
+            {
+                File.CreateSymbolicLink(hsm.Link, socket);
+            }
+
+            return [new(hsm.Name, ChildState.Running, 7, 1, "")];
+        };
+
+        Assert.True((await new Readiness(site.Layout).StartOneAsync(hsm.Name, Cancel)).IsServing);
+    }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 }

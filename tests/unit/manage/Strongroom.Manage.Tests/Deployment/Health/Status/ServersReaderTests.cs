@@ -201,6 +201,44 @@ public sealed class ServersReaderTests : IDisposable
         Assert.Equal(hasServed, status.Endpoint is { IsServing: false });
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Failed_process_is_not_listed_when_one_server_shows_its_cause(bool isEndpoint)
+    {
+        Action create = isEndpoint ? CreateEndpoint : CreateKms;
+        create();
+
+        Assert.Empty(ReadSilent(1, "it has crashed").Servers);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Damaged_settings_have_a_code_only_for_the_server_that_runs(bool endpointRuns)
+    {
+        CreateEndpoint();
+        CreateKms();
+        File.WriteAllText(new EndpointFiles(_layout).RecordFile, "{");
+        File.WriteAllText(new KmsFiles(_layout).RecordFile, "{");
+
+        var status = Read([endpointRuns ? OfEndpoint : OfKms]);
+
+        Assert.Equal((endpointRuns, !endpointRuns), (status.Endpoint!.Code is not null, status.Kms!.Code is not null));
+    }
+
+    [Fact]
+    public void Endpoint_serves_when_the_supervisor_runs_it_itself()
+    {
+        CreateEndpoint();
+        var children = new Dictionary<string, ChildReport> { [OfEndpoint.Name] = OfEndpoint };
+
+        var status = new ServersReader(_layout).Add(new(_layout.Root, 1, []) { Processes = children }, null);
+
+        Assert.True(status.Endpoint!.IsServing);
+        Assert.Equal("", Read([]).Endpoint!.Cause);
+    }
+
     private static ChildState StateOf(bool runs) => runs ? ChildState.Running : ChildState.Waiting;
 
     private void CreateEndpoint() => new EndpointSetup(_layout, TimeProvider.System).Run(IPAddress.Loopback);

@@ -1,9 +1,12 @@
+using System.Net;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
+using Strongroom.Files;
 using Strongroom.Kms.Machines;
 using Strongroom.Manage.Tests.Deployment.Clients.Credentials;
 using Strongroom.Manage.Tests.Deployment.Hsms;
@@ -102,6 +105,7 @@ public sealed class StatusReaderTests : IDisposable
     [InlineData(ChildState.Running, "", true, "process 7 runs but does not answer: ")]
     [InlineData(ChildState.Running, "it has crashed", false, "process 7 runs but does not answer: ")]
     [InlineData(ChildState.Waiting, "it has crashed", false, "it has crashed")]
+    [InlineData(ChildState.Waiting, "", false, "no HSM answers at ")]
     public async Task HSM_without_a_socket_is_silent_only_when_its_process_has_never_ended(ChildState state, string cause, bool isSilent, string shown)
     {
         var layout = new Layout(_folder.Path);
@@ -210,5 +214,63 @@ public sealed class StatusReaderTests : IDisposable
                 Cluster = hsm.Cluster,
                 Report = new() { Module = new() { StoreMembers = members } },
             };
+    }
+
+    [Fact]
+    public async Task Row_has_the_ceremony_of_its_record()
+    {
+        DeploymentFile.Change(new(_folder.Path), all => all with { Hsms = [First with { Ceremony = "/roots" }] });
+
+        Assert.Equal("/roots", (await _reader.ReadHsmAsync(First.Hsm, Cancel)).Ceremony);
+    }
+
+    [Fact]
+    public async Task Supervisor_and_HSM_that_accept_without_answering_count_as_silent()
+    {
+        using var machine = new MachineFolder();
+        var (layout, clock) = (machine.Layout, new TestClock());
+        using var hsm = new UnixSocketServer(machine.PathOf("hsm.sock"), backlog: 16);
+        File.CreateSymbolicLink(layout.ControlSocket(machine.AddHsm().Id), machine.PathOf("hsm.sock"));
+        using var pidFile = PidFile.TryTake(layout, TimeProvider.System);
+        using var supervisor = new UnixSocketServer(layout.SupervisorSocket, backlog: 16);
+
+        var reader = new StatusReader(layout, clock) { SupervisorWithin = TimeSpan.FromSeconds(1) };
+        var reading = reader.ReadHsmsAsync(Cancel);
+        Assert.Equal(TimeSpan.FromSeconds(1), await clock.NextWaitAsync());
+        clock.Advance(await clock.NextWaitAsync());
+        var status = await reading.WaitAsync(Waiting.Limit, Cancel);
+
+        Assert.Null(status.Processes);
+        Assert.Equal((HsmRunState.Down, true), (status.Hsms[0].State, status.Hsms[0].IsSilent));
+    }
+
+    [Fact]
+    public async Task Busy_HSM_serves_when_the_reader_waits_for_it()
+    {
+        await using var site = new ScriptedHsms();
+        var (hsm, clock) = (site.Add(), new TestClock());
+        hsm.On<GetHsmReportRequest, GetHsmReportReply>(_ =>
+        {
+            clock.Advance(TimeSpan.FromSeconds(10));
+            return new(HsmReport.Format, hsm.Report.Encode());
+        });
+
+        var status = await new StatusReader(site.Layout, clock) { WaitsForBusyHsms = true }.ReadHsmsAsync(Cancel);
+
+        Assert.True(status.IsServing);
+    }
+
+    [Fact]
+    public async Task Endpoint_of_silent_servers_has_the_cause_that_the_supervisor_knows()
+    {
+        using var machine = new MachineFolder();
+        new EndpointSetup(machine.Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        using var pidFile = PidFile.TryTake(machine.Layout, TimeProvider.System);
+        await using var supervisor = new ScriptedSupervisor(machine.Layout.SupervisorSocket);
+        supervisor.Children = () => [new("servers", ChildState.Waiting, 0, 1, "it has crashed")];
+
+        var endpoint = await new StatusReader(machine.Layout, new TestClock()).ReadEndpointAsync(Cancel);
+
+        Assert.Equal("it has crashed", endpoint!.Cause);
     }
 }

@@ -76,4 +76,13 @@ public sealed class WholeStatusTests : IAsyncDisposable
         Assert.Null(status.Machines);
         Assert.Equal("store move", status.Unfinished);
     }
+
+    [Fact]
+    public async Task Machines_are_not_asked_before_the_member_has_peers()
+    {
+        _site.Folder.AddMember();
+        _site.Folder.ChangeMember(member => member with { Peers = null });
+
+        Assert.Null((await Reader.ReadAsync(Cancel)).Machines);
+    }
 }
