@@ -22,6 +22,7 @@ public sealed class CapacityRulesTests
             ],
             findings.Select(finding => finding.Text)
         );
+        Assert.Equal("hsm-a servers", string.Join(' ', findings.Select(finding => finding.Subject)));
     }
 
     [Fact]
@@ -58,5 +59,23 @@ public sealed class CapacityRulesTests
             ],
             findings.Select(finding => $"{finding.Subject}: {finding.Text}")
         );
+    }
+
+    [Theory]
+    [InlineData(true, false, "audit-log-skipping h")]
+    [InlineData(true, true, "")]
+    [InlineData(false, true, "")]
+    public void Audit_log_gets_only_its_worst_finding(bool isSkipping, bool isRefusing, string expected) =>
+        Assert.Equal(expected, Describe(new() { Audit = new(100, 100, isSkipping, isRefusing) }));
+
+    [Fact]
+    public void Single_admin_is_enough_without_a_quorum() =>
+        Assert.Equal("", Describe(new() { Approvals = new(1, 1, true, []) }));
+
+    private static string Describe(ModuleReport module)
+    {
+        var hsm = Healthy.Hsm with { Hsm = "h", Report = new() { Module = module } };
+        var findings = CapacityRules.Find(new DeploymentStatus("/d", 1, [hsm]));
+        return string.Join(", ", findings.Select(finding => $"{finding.Kind.Code} {finding.Subject}"));
     }
 }

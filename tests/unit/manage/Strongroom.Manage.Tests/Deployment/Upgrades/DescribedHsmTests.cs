@@ -140,6 +140,18 @@ public sealed class DescribedHsmTests : EmptyDeployment
         Assert.Equal(new AnchorReport(4, 56), EarlierReleases.ReportIn(reply with { Cause = "its anchor is at epoch 4, sequence 56." }).Anchor);
     }
 
+    [Fact]
+    public void Missing_metrics_give_no_numbers_and_a_member_can_be_up()
+    {
+        var report = Report(new WireCounter("store_member_up{name=\"one\",address=\"a\"}", 1));
+
+        var module = report.Module;
+        Assert.Equal(new StoreMemberReport("one", "a", true), Assert.Single(module.StoreMembers));
+        ulong?[] unknown = [report.FipsMark, module.Users, module.MaxUsers, module.Keys, module.Approvals.Approvers];
+        Assert.All(unknown, number => Assert.Null(number));
+        Assert.Equal((0UL, 0UL), (report.UnusableKeys, module.Approvals.Needed));
+    }
+
     private static HsmReport Report(params WireCounter[] counters) =>
         EarlierReleases.ReportIn(
             new(HsmA, ClusterA, (ulong)HsmState.Active, "", "file", "", 1, 2, 3, [.. counters.Select(one => one with { Name = $"strongroom_{one.Name}" })])

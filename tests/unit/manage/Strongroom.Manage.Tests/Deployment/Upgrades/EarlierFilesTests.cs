@@ -2,6 +2,8 @@ using System.Net;
 using System.Text;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.XksServing;
 using Strongroom.Deployment.Upgrades;
@@ -42,6 +44,8 @@ public sealed class EarlierFilesTests : EmptyDeployment
         using var root = ServerRoot.Open(At("endpoint/root.key"));
         var store = Assert.Single(alone.Committed.All(XksStore.Kind));
         Assert.Equal(("/shop", root.Id, RecordHome.File), (store.Path, store.Machine, alone.Home));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("endpoint")));
+        Assert.False(files.HaveAllOf(alone));
 
         new EndpointFiles(Layout).Write(new(1, "127.0.0.1", 7, "xx-test-1", PlainHttp: true));
         Assert.Null(files.Read());
@@ -164,6 +168,8 @@ public sealed class EarlierFilesTests : EmptyDeployment
         var earlier = new EarlierReleases(Layout);
         using var servers = new UnixSocketServer(Layout.ServersSocket, backlog: 8);
         Refused("still run an earlier release", earlier.RequireUnused);
+        var refusal = Assert.Throws<RefusalException>(earlier.RequireUnused);
+        Assert.Equal($"strongroom up --dir {Layout.Root}", refusal.Remedy);
 
         using var records = new UnixSocketServer(Layout.RecordsSocket, backlog: 8);
         earlier.RequireUnused();
@@ -194,6 +200,52 @@ public sealed class EarlierFilesTests : EmptyDeployment
 
         var (proxy, stores) = new XksStores(Layout, TimeProvider.System).Read();
         Assert.Equal(("[::1]:443", "/shop"), (proxy.Listens, Assert.Single(stores).Path));
+    }
+
+    [Fact]
+    public void Withdrawn_server_keeps_its_own_users_when_it_has_no_shared_ones()
+    {
+        Seal("endpoint/identities.sealed", "identities", IdentitiesOf("111122223333"));
+        Put("endpoint/identities.frozen");
+
+        var records = new EarlierFiles(Layout).Read()!.Committed;
+
+        Assert.Equal("111122223333", Assert.Single(records.Identities()!.Accounts));
+    }
+
+    [Fact]
+    public void Console_password_belongs_to_its_user_and_to_this_machine()
+    {
+        Seal("endpoint/identities.sealed", "identities", IdentitiesOf("111122223333"));
+        var machine = Seal("endpoint/console-logins.sealed", "console-logins", """{"logins":[{"user_id":"AIDA1"}]}""");
+
+        var writes = RecordSet.Empty.WritesTo(new EarlierFiles(Layout).Read()!.Committed);
+
+        var login = Assert.Single(writes, write => write.Path == $"console-logins/AIDA1/{machine}");
+        Assert.Equal($$"""{"user_id":"AIDA1","machine":"{{machine}}"}""", Encoding.UTF8.GetString(login.Content!));
+    }
+
+    [Fact]
+    public void Lost_root_key_is_not_replaced_by_a_new_one()
+    {
+        Put("endpoint/identities.sealed");
+
+        Assert.Throws<IdentityException>(() => new EarlierFiles(Layout).Read());
+
+        Assert.False(Has("endpoint/root.key"));
+    }
+
+    [Fact]
+    public void Files_still_count_when_their_retirement_fails_halfway()
+    {
+        Put("endpoint/identities.sealed");
+        Put("kmip/kmip.sealed");
+        Put("kmip/kmip.sealed.imported/obstacle");
+        var files = new EarlierFiles(Layout);
+
+        Assert.NotNull(Record.Exception(files.Retire));
+
+        Assert.True(files.Exist);
     }
 
     private static string IdentitiesOf(string account) => $$"""{"format":1,"accounts":["{{account}}"],"users":[]}""";

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Servers.Kms.Enrolling;
 using Strongroom.Deployment.Upgrades;
 using Strongroom.Manage.Tests.Deployment.Disk;
@@ -20,5 +21,25 @@ public sealed class ImportBackupTests : EmptyDeployment
         Assert.Contains("has no HSM", await new KmsMachine(Layout, Deployed).BackUpAsync(Cancel));
         Assert.Equal(cause, await earlier.BackUpBeforeImportAsync(Deployed, Cancel));
         Assert.True(earlier.HasEndpointFiles);
+    }
+
+    [Fact]
+    public async Task Failure_to_create_the_folder_is_reported_and_pauses_the_attempts()
+    {
+        Deploy();
+        Put("endpoint/identities.sealed");
+        Put(Layout.Backups);
+        var earlier = new EarlierReleases(Layout);
+        var start = TimeProvider.System.GetTimestamp();
+
+        var cause = await earlier.BackUpBeforeImportAsync(Deployed, Cancel);
+        File.Delete(Layout.Backups);
+        var next = await earlier.BackUpBeforeImportAsync(Deployed, Cancel);
+
+        Assert.Contains(Layout.Backups, cause);
+        var mayHaveRetried = TimeProvider.System.GetElapsedTime(start) >= TimeSpan.FromSeconds(15);
+        Assert.True(next == cause || mayHaveRetried, next);
+        Assert.Contains("has no HSM", await new EarlierReleases(Layout).BackUpBeforeImportAsync(Deployed, Cancel));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Layout.Backups));
     }
 }

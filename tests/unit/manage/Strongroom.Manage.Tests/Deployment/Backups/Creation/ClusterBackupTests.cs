@@ -177,6 +177,28 @@ public sealed class ClusterBackupTests : IAsyncDisposable
         Assert.Equal("111122223333", Assert.Single(new EndpointFiles(new(_site.Layout.Root)).Identities.Read().Record.Accounts));
     }
 
+    [Theory]
+    [InlineData("identities", "the disk is full")]
+    [InlineData("another purpose", "can't be decrypted")]
+    public async Task Import_keeps_the_old_files_when_the_hsm_refuses_or_they_are_damaged(string purpose, string cause)
+    {
+        SupervisedHsms.AddKms(_site.Layout);
+        var endpoint = new EndpointFiles(_site.Layout);
+        endpoint.CreateFolder();
+        using var root = ServerRoot.OpenOrCreate(Path.Combine(endpoint.Folder, "root.key"));
+        var content = root.Seal(purpose, """{"format":1,"accounts":["111122223333"],"users":[]}"""u8);
+        await File.WriteAllBytesAsync(Path.Combine(endpoint.Folder, "identities.sealed"), content, Cancel);
+        if (purpose == "identities")
+        {
+            _hsm.Refuse(Function.BackupWithKms, Ckr.ArgumentsBad, cause);
+        }
+
+        var earlier = new EarlierReleases(_site.Layout);
+
+        Assert.Contains(cause, await earlier.BackUpBeforeImportAsync(_site.Cluster, Cancel));
+        Assert.True(earlier.HasEndpointFiles);
+    }
+
     private void WriteHeader(string file, int form) =>
         File.WriteAllText(file, $"strongroom-backup {form} {ClusterName} {_hsm.Name} NON_FIPS file 2030-01-01T00:00:00Z\n");
 

@@ -28,6 +28,7 @@ public sealed class ClusterUsersTests
         Assert.Equal("create c Auditor 8; change d Admin 9; delete e Auditor; delete f for g", site.Calls);
         UserDescription[] listed = [new("a", "unactivated-admin", true), new("b", "internal(APPLIANCE_USER)", false)];
         Assert.Equal(listed, await users.ListAsync(cancel));
+        Assert.Equal(QuorumService.User, users.Approvals.Service);
     }
 
     [Fact]
@@ -35,5 +36,20 @@ public sealed class ClusterUsersTests
     {
         Assert.All(RoleName.All, name => Assert.Equal(name, RoleName.Of(RoleName.Parse(name))));
         Assert.EndsWith("the roles are admin, crypto-user, auditor.", Assert.Throws<RefusalException>(() => RoleName.Parse("Admin")).Message);
+    }
+
+    [Fact]
+    public async Task Conflict_names_the_new_owner_and_hides_control_characters()
+    {
+        await using var site = new ScriptedServingHsm();
+        WireUserKey[] keys = [new(1, "a\nb"u8.ToArray(), "bob", 0)];
+        var reply = new DescribeUserReply(0, 0, 0, [], false, keys);
+        site.Note((DescribeUserRequest asked) => $"{asked.Name} {asked.After} {asked.NewOwner}", reply);
+        await using var users = new ClusterUsers(site.Connect());
+
+        var conflict = await users.FindConflictAsync("bob", "carl", TestContext.Current.CancellationToken);
+
+        Assert.Equal("bob 0 carl", site.Calls);
+        Assert.Matches(@"^carl can use .*: 0x0000000000000001 'a\?b'\.$", conflict);
     }
 }

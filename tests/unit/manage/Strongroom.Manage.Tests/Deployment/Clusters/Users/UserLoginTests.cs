@@ -1,6 +1,8 @@
 using System.Text;
+using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters.Users;
@@ -16,10 +18,12 @@ public sealed class UserLoginTests : IAsyncDisposable
     [InlineData(Role.Admin, "bob", "So bob:secret")]
     [InlineData(Role.CryptoUser, "alice", "User alice:secret")]
     [InlineData(Role.Auditor, "carl", "So carl:secret")]
+    [InlineData(Role.CryptoUser, "dora", "User dora:secret with 7")]
     public async Task Login_signs_a_challenge_only_for_a_user_with_a_second_factor(Role role, string name, string login)
     {
         _site.AddUser("alice", Role.Admin, multiFactor: true);
         _site.AddUser("bob", Role.Admin);
+        _site.AddUser("dora", Role.CryptoUser, multiFactor: true);
         _site.Hsm.On((BeginMfaLoginRequest _) => new BeginMfaLoginReply(new byte[] { 6 }));
         _site.Note((LoginRequest asked) => $"{(UserType)asked.UserType} {Encoding.UTF8.GetString(asked.Pin.Span)}", new LoginReply(new byte[1], 3600));
         _site.Note(
@@ -43,6 +47,25 @@ public sealed class UserLoginTests : IAsyncDisposable
 
         await UserLogin.RequireAdminAsync(_site.Admin, "alice", Cancel);
         await Assert.ThrowsAsync<RefusalException>(() => UserLogin.RequireAdminAsync(_site.Admin, "CARL", Cancel));
+    }
+
+    [Fact]
+    public async Task Login_tries_the_next_form_of_the_password_when_the_hsm_is_old()
+    {
+        _site.Hsm.On((GetClusterInfoRequest _) => new GetClusterInfoReply("", "", 0, "", false, "", "0.7.0"));
+        _site.Hsm.On<LoginRequest, LoginReply>(request =>
+        {
+            var pin = Encoding.UTF8.GetString(request.Pin.Span);
+            _site.Note(pin);
+            return pin == "bob:second"
+                ? new LoginReply(new byte[1], 3600)
+                : throw new HsmRefusedException("", Ckr.PinIncorrect, "wrong");
+        });
+        byte[][] forms = ["first"u8.ToArray(), "second"u8.ToArray()];
+
+        await using var client = await UserLogin.LoginAsync(_site.Connect(), Role.Admin, "bob", forms, null!, Cancel);
+
+        Assert.Equal("bob:first; bob:second", _site.Calls);
     }
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();

@@ -130,4 +130,32 @@ public sealed class FindingListTests
 
         bool Hides(Finding finding) => !new FindingList([cause, finding]).AtLeast(Severity.Ok).Contains(finding);
     }
+
+    [Fact]
+    public void Obstacle_is_the_first_cause_of_a_chain_and_never_a_fault_of_another_machine()
+    {
+        var failing = new Finding(FindingKind.KmsFailing, "symptom", "");
+        var chain = new FindingList([
+            failing,
+            new(FindingKind.FipsModuleFailing, "hsm", "cause"),
+            new(FindingKind.HsmDown, "hsm", "symptom"),
+        ]);
+
+        Assert.Equal("cause", chain.FindObstacle(Calls.Aws)?.Text);
+        Assert.Null(new FindingList([failing with { Machine = "b" }]).FindObstacle(Calls.All));
+    }
+
+    [Fact]
+    public void Only_the_most_severe_kind_of_each_origin_is_listed()
+    {
+        var findings = new FindingList([
+            new(FindingKind.JobOpen, "hidden", "") { Origin = "one" },
+            new(FindingKind.JobFailed, "first", "") { Origin = "one" },
+            new(FindingKind.JobFailed, "second", "") { Origin = "one" },
+            new(FindingKind.JobOpen, "other", "") { Origin = "two" },
+        ]);
+
+        var subjects = findings.AtLeast(Severity.Ok).Select(finding => finding.Subject);
+        Assert.Equal("first second other", string.Join(' ', subjects));
+    }
 }

@@ -18,5 +18,23 @@ public sealed class CertificateRulesTests
 
         Assert.Equal(("app", certificate.Summarize(now)), (finding.Subject, finding.Summary));
         Assert.Equal(certificate.Renewal(layout, now), finding.Remedy);
+        Assert.Equal(certificate.Describe(now), finding.Text);
+    }
+
+    [Fact]
+    public void Kinds_lists_each_kind_that_the_rule_finds()
+    {
+        var now = new TestClock().Now;
+        DatedCertificate[] certificates =
+        [
+            new(CertificateKind.Endpoint, "a", "file", now.AddDays(-1)),
+            new(CertificateKind.Xks, "b", "file", now.AddDays(-1)),
+            new(CertificateKind.KmipClient, "c", "file", now.AddDays(-1)),
+            new(CertificateKind.Endpoint, "d", "file", now.AddDays(1)),
+        ];
+
+        var findings = CertificateRules.Find(new Layout("/d"), certificates, now);
+
+        Assert.All(findings, finding => Assert.Contains(finding.Kind, CertificateRules.Kinds));
     }
 }

@@ -1,14 +1,19 @@
+using System.Net;
+using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Jobs;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Disk;
 using Strongroom.Manage.Tests.Deployment.Hsms;
@@ -126,6 +131,67 @@ public sealed class FileChecksTests : EmptyDeployment
             "procedure-unfinished [apply] `strongroom apply` has not finished. Its last step was to add a user"
                 + $" > To continue, run:\nstrongroom apply --dir {Layout.Root} --as otto"
         );
+    }
+
+    [Fact]
+    public void Interrupted_backup_test_is_named_with_its_folder()
+    {
+        new TrialHsmFolder(Layout).Create();
+
+        var finding = Assert.Single(FindSecrets());
+
+        Assert.Equal(Layout.BackupTest.Root, finding.Subject);
+        Assert.Contains($"has left {Layout.BackupTest.Root},", finding.Text);
+    }
+
+    [Fact]
+    public void Only_errors_of_files_count_as_unreadable()
+    {
+        Exception[] ofFiles = [new IdentityException("damaged"), new IOException(), new UnauthorizedAccessException()];
+
+        Assert.All(ofFiles, failed => Assert.True(FileChecks.IsUnreadable(failed)));
+        Assert.False(FileChecks.IsUnreadable(new OperationCanceledException()));
+    }
+
+    [Fact]
+    public void Only_a_known_version_of_etcd_is_called_unsafe()
+    {
+        Assert.Empty(FileChecks.OfEtcd(Layout, null));
+
+        var finding = Assert.Single(FileChecks.OfEtcd(Layout, new Version(3, 5, 5)));
+
+        Assert.Contains("has etcd 3.5.5,", finding.Text);
+        Assert.StartsWith("Install etcd ", finding.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Replaced_key_is_named_with_its_user_while_the_endpoint_serves()
+    {
+        new EndpointSetup(Layout, TimeProvider.System).Run(IPAddress.Loopback);
+        var files = new EndpointFiles(Layout);
+        var clock = new TestClock(Now);
+        var old = new AccessKey("AKIAOLD".PadRight(20, 'A'), new('s', 40), Now.AddDays(-1));
+        var next = new AccessKey("AKIANEW".PadRight(20, 'A'), new('s', 40), Now.AddHours(-1));
+        files.Identities.Change(record => ApplicationPolicy.WithUser(record, "web", Now.AddDays(-1)));
+        files.Identities.Change(record => record.WithKey(ApplicationPolicy.FindUser(record, "web")!, old));
+        files.Identities.Change(record => record.WithKey(ApplicationPolicy.FindUser(record, "web")!, next));
+        new ReplacedKeys(Layout, clock).Add(old.Id, Now.AddDays(1));
+        using (var uses = new AccessKeyUses(files.Folder, clock))
+        {
+            uses.Note(old.Id, "kms", "xx-central-1");
+        }
+
+        var finding = Assert.Single(Find(isServing: true));
+
+        Assert.EndsWith("web", finding.Subject, StringComparison.Ordinal);
+        Assert.Contains($"access key {old.Id} of {finding.Subject} at 2030-01-01", finding.Text);
+        Assert.Empty(Find(isServing: false));
+
+        Finding[] Find(bool isServing)
+        {
+            var status = new DeploymentStatus(Layout.Root, 1, []) { Endpoint = new("", "", isServing, "") };
+            return [.. FileChecks.Run(Layout, status, clock).Where(one => one.Kind == FindingKind.ReplacedKeyInUse)];
+        }
     }
 
     private Finding[] FindSecrets() =>

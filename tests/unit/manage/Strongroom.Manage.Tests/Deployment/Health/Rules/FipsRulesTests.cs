@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Rules;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Metrics;
 
 namespace Strongroom.Manage.Tests.Deployment.Health.Rules;
@@ -21,6 +22,13 @@ public sealed class FipsRulesTests
         Assert.Contains(text, finding.Text);
         Assert.Equal(text.Contains(" use", StringComparison.Ordinal), finding.Kind == FindingKind.HsmNeedsRestart);
         Assert.Equal(fault is not null, finding.Kind == FindingKind.FipsModuleFailing);
+        if (finding.Kind != FindingKind.Passed)
+        {
+            var hsm = Healthy.Hsm;
+            var restart = $"strongroom hsm restart --dir /nonexistent --cluster {hsm.Cluster} {hsm.Hsm}";
+            Assert.Equal(hsm.Hsm, finding.Subject);
+            Assert.Equal(fault is null ? restart : FipsTrial.HowToRepair(new("/nonexistent")), finding.Remedy);
+        }
     }
 
     [Theory]

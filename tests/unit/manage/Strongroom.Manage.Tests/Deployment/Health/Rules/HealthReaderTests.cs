@@ -49,6 +49,8 @@ public sealed class HealthReaderTests : EmptyDeployment
         Assert.Contains(facts.Checked, finding => finding.Kind == FindingKind.SecretLeft);
         Assert.DoesNotContain(facts.Checked, finding => finding.Kind == FindingKind.SeededKey);
         Assert.Empty((await reader.ReadWithoutTrialsAsync(Cancel)).Trials);
+        var own = await reader.ReadOwnAsync(Cancel);
+        Assert.NotEqual(long.MaxValue, own.Host.FreeBytes);
 
         var examined = await reader.ExamineAsync(At("empty"), Cancel);
         FindingKind[] kinds = [FindingKind.SecretLeft, FindingKind.SeededKey, FindingKind.HsmNotProbed];
@@ -102,5 +104,15 @@ public sealed class HealthReaderTests : EmptyDeployment
 
         Assert.Equal("", facts.Probes[site.Hsm.Name]?.Failure);
         Assert.Equal("it is broken", facts.Probes[second.Hsm]?.Failure);
+    }
+
+    [Fact]
+    public void Own_files_include_the_trust_anchors_that_the_hsms_report()
+    {
+        var hsm = Healthy.Hsm with { Report = new() { TrustAnchors = new() { ["anchor"] = Now } } };
+
+        var facts = NoConsoleSetting.ReaderOf(Layout).AddOwnFiles(new(Layout.Root, 1, [hsm]));
+
+        Assert.Equal("anchor", Assert.Single(facts.Certificates).Source);
     }
 }

@@ -52,6 +52,8 @@ public sealed class HealthWatchTests : EmptyDeployment
 
         Assert.Contains("new finding no-hsm: There is no HSM yet", log.Lines);
         Assert.Equal("the finding check-failed about health has ended", log.Lines.Last());
+        Assert.Equal(LogLevel.Error, log.Levels["new finding no-hsm: There is no HSM yet"]);
+        Assert.DoesNotMatch($"new finding {FindingKind.Passed.Code}:", string.Join('\n', log.Lines));
 
         Task CheckAsync() => Task.WhenAll(watch.CheckWhenDueAsync(Cancel), watch.ReadRecentAsync(Cancel));
     }
@@ -91,7 +93,13 @@ public sealed class HealthWatchTests : EmptyDeployment
 
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var start = DateTimeOffset.UnixEpoch;
-        using var expired = new CertificateRequest("CN=old", key, HashAlgorithmName.SHA256).CreateSelfSigned(start, start.AddDays(1));
+        var request = new CertificateRequest("CN=old", key, HashAlgorithmName.SHA256);
+        using var expiring = request.CreateSelfSigned(start, DateTimeOffset.UtcNow.AddDays(2));
+        Put(files.Certificate, expiring.ExportCertificatePem());
+        using var meanwhile = Watch(new KeptLog());
+        Assert.Empty(meanwhile.ListOutages());
+
+        using var expired = request.CreateSelfSigned(start, start.AddDays(1));
         Put(files.Certificate, expired.ExportCertificatePem());
         File.Delete(files.Key);
         using var after = Watch(new KeptLog());
@@ -115,12 +123,18 @@ public sealed class HealthWatchTests : EmptyDeployment
     {
         public ConcurrentQueue<string> Lines { get; } = new();
 
+        public ConcurrentDictionary<string, LogLevel> Levels { get; } = new();
+
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
 
         public bool IsEnabled(LogLevel logLevel) => true;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Lines.Enqueue(formatter(state, exception));
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            var line = formatter(state, exception);
+            Levels[line] = logLevel;
+            Lines.Enqueue(line);
+        }
     }
 }

@@ -72,4 +72,14 @@ public sealed class HostFactsTests : IDisposable
         using var launcher = new UnixSocketServer(LauncherUnit.OfServers(Layout).SocketPath, backlog: 4);
         Assert.False(HostFacts.Read(Layout, silent).IsServersUnitStopped);
     }
+
+    [Fact]
+    public void Deployment_file_that_cannot_be_written_is_a_fault()
+    {
+        Assert.Null(HostFacts.Read(Layout, Empty).WriteFault);
+
+        Directory.CreateDirectory(Layout.DeploymentFile);
+
+        Assert.Contains(Layout.DeploymentFile, HostFacts.Read(Layout, Empty).WriteFault);
+    }
 }

@@ -61,6 +61,22 @@ public sealed class HostRulesTests
         );
     }
 
+    [Fact]
+    public void One_hsm_with_a_stronger_root_of_trust_needs_a_service()
+    {
+        var status = Found.With(Found.Hsm with { RootOfTrust = "file" }, Found.Hsm);
+
+        Assert.Equal(FindingKind.NoStartAtBoot, FindOne(new(status, default) { MissingStart = new(null, true) }).Kind);
+    }
+
+    [Fact]
+    public void Development_mode_is_named_with_its_danger()
+    {
+        var status = Found.With(Found.Hsm with { Cluster = "cluster-devonlyaaaaaaaaa" });
+
+        Assert.Contains("every unknown access key is the admin", FindOne(new(status, default)).Text);
+    }
+
     private static IEnumerable<Finding> Find(DeploymentStatus status) => HostRules.Find(new(status, default));
 
     private static Finding FindOne(HealthFacts facts) => Assert.Single(HostRules.Find(facts), finding => finding.Kind != FindingKind.Passed);

@@ -28,11 +28,16 @@ public sealed class UsageMeterTests : IAsyncDisposable
         File.WriteAllText(Path.Combine(_hsms.Layout.Backups, "a"), $"strongroom-backup 1 {Other} ".PadRight(1024));
         File.WriteAllText(Path.Combine(_hsms.Layout.Backups, "b"), $"strongroom-backup 1 {Other} ".PadRight(1024));
         UsageFile.Write(_hsms.Layout, UsageRecord.Empty with { Last = new("another boot", 0, _clock.Now.AddHours(-2), []) });
+        var uptime = ThisHost.ReadUptimeSeconds();
 
         await MeasureOnceAsync();
 
         UsageMonth[] expected = [new("2030-01", MachineFolder.ClusterName, "", 2, 7, 0), new("2030-01", Other, "111122223333", 0, 0, 4096.0 / (1 << 30))];
         Assert.Equal(expected, UsageFile.Read(_hsms.Layout).Months);
+        var mark = UsageFile.Read(_hsms.Layout).Last!;
+        Assert.Equal((ThisHost.ReadBootId(), _clock.Now), (mark.Boot, mark.Time));
+        Assert.InRange(mark.Uptime, uptime, ThisHost.ReadUptimeSeconds());
+        Assert.Contains("\"backup_gib_hours\"", File.ReadAllText(UsageFile.PathIn(_hsms.Layout)));
     }
 
     [Fact]
