@@ -51,4 +51,27 @@ public sealed class MachineDefaultTests : IDisposable
         Assert.Null(new MachineDefault(Defaults).Set(layout));
         Assert.All(new[] { Defaults, _folder.File("opt") }, path => Assert.Equal("755", Convert.ToString((int)File.GetUnixFileMode(path), 8)));
     }
+
+    [Fact]
+    public void Existing_parent_folder_keeps_its_mode()
+    {
+        Directory.CreateDirectory(_folder.File("opt")).UnixFileMode = PrivateFile.OwnerOnlyDirectory;
+
+        new MachineDefault(Defaults).Set(new Layout(_folder.File("web")));
+
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(_folder.File("opt")));
+    }
+
+    // File.Delete reports a folder as a denied access, also to root.
+    [Fact]
+    public void Denied_access_names_the_folder_and_advises_root()
+    {
+        Directory.CreateDirectory(Path.Combine(Defaults, "cloudhsm-pkcs11.cfg.new"));
+        var layout = new Layout(_folder.File("web"));
+
+        var refusal = Assert.Throws<RefusalException>(() => new MachineDefault(Defaults).Set(layout));
+
+        Assert.EndsWith($"{Defaults}: permission denied.", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal("Repeat the command as root.", refusal.Remedy);
+    }
 }

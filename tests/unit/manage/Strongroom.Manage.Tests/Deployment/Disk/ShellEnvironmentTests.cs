@@ -139,6 +139,27 @@ public sealed class ShellEnvironmentTests
         Assert.Equal($"{folder[next]}/bin:/usr/bin:/bin{left}\n", shell.StandardOutput.ReadToEnd());
     }
 
+    [Fact]
+    public void Leaving_development_mode_unsets_its_endpoints_and_keeps_the_rest_of_PATH()
+    {
+        using var folder = new TemporaryDirectory();
+        Write(folder["first"], "endpoint/env", "export AWS_ENDPOINT_URL_KMS=http://first");
+        Write(folder["second"], "env", string.Join('\n', ShellEnvironment.Begin(new Layout(folder["second"]))) + "\n");
+        var script = $"""
+            STRONGROOM_DIR={folder["first"]} PATH=/usr/bin:{folder["first"]}/bin:/bin
+            AWS_ENDPOINT_URL_KMS=http://first AWS_ENDPOINT_URL_IAM=http://first
+            AWS_ENDPOINT_URL_STS=http://first AWS_ENDPOINT_URL_CLOUDHSM_V2=http://first
+            AWS_ACCESS_KEY_ID=own AWS_CA_BUNDLE=own.crt
+            . {folder["second"]}/env
+            echo "$PATH" $AWS_ENDPOINT_URL_STS $AWS_ENDPOINT_URL_CLOUDHSM_V2 $AWS_ACCESS_KEY_ID
+            """;
+        var start = new ProcessStartInfo("/bin/sh", ["-ec", script]) { RedirectStandardOutput = true };
+
+        using var shell = Process.Start(start)!;
+
+        Assert.Equal($"{folder["second"]}/bin:/usr/bin:/bin own\n", shell.StandardOutput.ReadToEnd());
+    }
+
     private static void Write(string root, string file, string text)
     {
         var path = Path.Combine(root, file);

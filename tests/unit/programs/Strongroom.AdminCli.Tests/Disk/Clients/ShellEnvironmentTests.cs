@@ -1,4 +1,5 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Servers;
@@ -35,6 +36,8 @@ public sealed class ShellEnvironmentTests
         Assert.Equal(layout.Root, ShellEnvironment.FindRoot(layout));
         Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(layout.EnvironmentFile));
         Assert.DoesNotContain("web:a b", File.ReadAllText(Path.Combine(layout.Client, "env")), StringComparison.Ordinal);
+        var ofApplications = File.ReadAllLines(Path.Combine(layout.Client, "env"));
+        Assert.Contains($"export STRONGROOM_TOKEN_LABEL={ShellWord.Quote(ClientFiles.TokenLabel)}", ofApplications);
     }
 
     [Fact]
@@ -101,6 +104,39 @@ public sealed class ShellEnvironmentTests
 
         Assert.All(names, name => Assert.Equal($"[\"{layout.Root}/a\", \"/older/a\", \"{layout.Root}\"]", File.ReadAllText(folder[name])));
         Assert.Equal(layout.Root, ShellEnvironment.FindRoot(layout));
+    }
+
+    [Fact]
+    public void WritePaths_needs_no_env_and_updates_the_library_although_the_endpoint_is_damaged()
+    {
+        using var folder = new TemporaryDirectory();
+        var layout = new Layout(folder.Path);
+        ShellEnvironment.WritePaths(layout);
+        Assert.False(File.Exists(layout.EnvironmentFile));
+        Write(layout.Root, "env", "export STRONGROOM_DIR=/old\nexport STRONGROOM_PKCS11_MODULE=/old/library.so\n");
+        Write(layout.Root, "endpoint/endpoint.json", "{");
+
+        ShellEnvironment.WritePaths(layout);
+
+        var expected = $"export STRONGROOM_PKCS11_MODULE={ShellWord.Quote(InstalledPrograms.Pkcs11Module)}";
+        Assert.Equal(expected, File.ReadAllLines(layout.EnvironmentFile)[^1]);
+    }
+
+    [Fact]
+    public void Write_keeps_the_mode_on_a_client_and_never_sources_a_file_of_the_user_of_the_servers()
+    {
+        const UnixFileMode Chosen = PrivateFile.OwnerOnly | UnixFileMode.GroupRead;
+        using var folder = new TemporaryDirectory();
+        var layout = new Layout(folder.Path);
+        Array.ForEach(["installed.json", "env", "client/env"], name => Write(layout.Root, name, ""));
+        File.SetUnixFileMode(layout.EnvironmentFile, Chosen);
+        Directory.CreateDirectory(layout.Servers);
+
+        ShellEnvironment.Write(layout, "label", pin: null);
+
+        var lines = File.ReadAllLines(layout.EnvironmentFile);
+        Assert.Contains("/endpoint-env", lines[^1], StringComparison.Ordinal);
+        Assert.Equal(Chosen, File.GetUnixFileMode(layout.EnvironmentFile));
     }
 
     private static void Write(string root, string file, string text)

@@ -11,6 +11,10 @@ public sealed class ExpiryRequestTests : EmptyDeployment
     {
         Put("regions/r/backups/damaged.expiring", "1 x 2 last");
         Put("regions/r/backups/newer.expiring", "2 1 2 last");
+        Put("regions/r/backups/overflow.expiring", "1 1 99999999999999999999 last");
+        Put("regions/r/backups/distant.expiring", "1 1 999999999999999 last");
+        Put("regions/r/backups/draft.expiring.7.new", "1 1 2 last");
+        File.CreateSymbolicLink(At("regions/r/backups/gone.expiring"), At("missing"));
         var request = new ExpiryRequest("one", Now, Now.AddDays(7), includesLast);
 
         request.Write(Layout, "r");

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Backups;
@@ -22,5 +23,18 @@ public sealed class FailedBackupTestTests : EmptyDeployment
             second => Assert.Contains("interrupted", second.Cause, StringComparison.Ordinal)
         );
         Assert.Empty(FailedBackupTest.ReadAll(Layout, ClusterB));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Layout.TestedBackups));
+    }
+
+    [Fact]
+    public void Failures_are_listed_from_the_oldest_and_other_files_are_ignored()
+    {
+        Array.ForEach([3, 1, 5, 2, 4], day => Put($"tested-backups/{ClusterA}.2030010{day}T130000000Z.failed"));
+        Put($"tested-backups/{ClusterA}.undated.failed");
+        Put($"tested-backups/{ClusterA}.20300106T130000000Z.json");
+
+        var times = FailedBackupTest.ReadAll(Layout, ClusterA).Select(test => test.Began);
+
+        Assert.Equal(Enumerable.Range(0, 5).Select(days => Now.AddDays(days).AddHours(13)), times);
     }
 }

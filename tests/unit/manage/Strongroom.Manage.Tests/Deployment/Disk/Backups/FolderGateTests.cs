@@ -17,11 +17,21 @@ public sealed class FolderGateTests : EmptyDeployment
 
         var both = Task.WhenAll(gate.PassAsync(cancel), gate.PassAsync(cancel));
         var hasWaited = !both.IsCompleted;
+        var hasLeft = gate.PassAsync(new CancellationToken(canceled: true)).IsCanceled;
         answer.Set();
         await both;
         await gate.PassAsync(cancel);
 
         Assert.Equal((true, 2), (hasWaited, calls));
+        Assert.True(hasLeft);
         Assert.Same(FolderGate.Of(At("store")), FolderGate.Of(At("store") + "/"));
+    }
+
+    [Fact]
+    public async Task Missing_folder_counts_as_an_answer_and_has_its_own_gate()
+    {
+        await FolderGate.Of(At("missing")).PassAsync(Cancel);
+
+        Assert.NotSame(FolderGate.Of(At("store")), FolderGate.Of(At("missing")));
     }
 }

@@ -1,3 +1,5 @@
+using System.IO.Pipelines;
+using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 
@@ -108,5 +110,61 @@ public sealed class FolderRepositoryTests : EmptyDeployment
 
         Assert.Throws<IOException>(() => repository.CreateFolders("logs"));
         Assert.Equal("", Names("store"));
+    }
+
+    [Fact]
+    public async Task Signs_and_uploads_keep_the_mark_the_logs_and_old_backups()
+    {
+        File.SetLastWriteTimeUtc(Put("store/old.backup"), DateTime.UnixEpoch);
+        FolderRepository.Mark(At("store"));
+        using var repository = new FolderRepository(At("store"));
+        repository.CreateFolders("logs");
+
+        repository.LeaveSign("one");
+        await repository.PutAsync("two", Stream.Null, Cancel);
+
+        Assert.Equal(".strongroom-job-one .strongroom-store logs old.backup two", Names("store"));
+    }
+
+    [Fact]
+    public async Task Two_uploads_of_one_name_succeed_and_the_later_end_wins()
+    {
+        using var repository = new FolderRepository(Directory.CreateDirectory(At("store")).FullName);
+        var pipe = new Pipe();
+        await using var content = pipe.Reader.AsStream();
+        var slow = repository.PutAsync("one", content, Cancel);
+
+        await repository.PutAsync("one", Stream.Null, Cancel);
+        await pipe.Writer.WriteAsync("slow"u8.ToArray(), Cancel);
+        await pipe.Writer.CompleteAsync();
+        await slow;
+
+        Assert.Equal(("one", "slow"), (Names("store"), Text("store/one")));
+    }
+
+    // File.Delete reports a folder as a denied access, also to root.
+    [Fact]
+    public async Task Denied_deletion_is_reported_as_a_refusal_of_the_repository()
+    {
+        Put("store/one/file");
+        using var repository = new FolderRepository(At("store"));
+
+        var refusal = await Assert.ThrowsAsync<DeletionRefusedException>(() => repository.DeleteAsync("one", Cancel));
+
+        Assert.Contains(At("store/one"), refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Only_new_folders_get_the_mode_of_the_repository_without_its_setgid_bit()
+    {
+        const UnixFileMode Shared = PrivateFile.OwnerOnlyDirectory | UnixFileMode.GroupWrite;
+        Directory.CreateDirectory(At("store/logs")).UnixFileMode = PrivateFile.OwnerOnlyDirectory;
+        File.SetUnixFileMode(At("store"), Shared | UnixFileMode.SetGroup);
+        using var repository = new FolderRepository(At("store"));
+
+        repository.CreateFolders("logs", "inner");
+
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("store/logs")));
+        Assert.Equal(Shared, File.GetUnixFileMode(At("store/logs/inner")));
     }
 }

@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Backups;
@@ -39,5 +40,23 @@ public sealed class FormerLogFilesTests : EmptyDeployment
 
         var kept = FormerLogFiles.In(Layout, "r").Select(files => files.Read().Record).OrderBy(record => record.S3Endpoint, StringComparer.Ordinal);
         Assert.Equal(new[] { first, second }, kept.ToArray());
+    }
+
+    [Fact]
+    public void Renamed_folder_needs_a_copy_only_for_a_new_key_and_the_key_is_private_until_it_is_deleted()
+    {
+        var (former, next) = (new RegionRecord(1, At("old")), new RegionRecord(1, At("new")));
+        var key = new string('a', 64);
+        Put("regions/r/region.json");
+        Put("new/logs/file");
+        FormerLogFiles.Add(Layout, "r", (former, key), (next, key));
+        Assert.Empty(FormerLogFiles.In(Layout, "r"));
+
+        FormerLogFiles.Add(Layout, "r", (former, key), (next, new string('b', 64)));
+
+        var files = Assert.Single(FormerLogFiles.In(Layout, "r"));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(files.Folder));
+        files.Delete();
+        Assert.Null(files.TryReadKey());
     }
 }

@@ -2,6 +2,7 @@ using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Backups;
 
@@ -93,6 +94,8 @@ public sealed class RegionFilesTests : EmptyDeployment
         Assert.True(Regions.IsWaiting(entry));
 
         Assert.True(Regions.TryMove(entry, "b"));
+        Assert.True(Regions.TryMove(entry with { Region = "b" }, "b"));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Layout.RegionBackups("b")));
         Assert.False(Regions.TryMove(entry, "c"));
         Assert.False(Regions.IsWaiting(entry));
         Assert.Equal("content", Text($"regions/b/backups/{BackupId}.backup"));
@@ -120,6 +123,8 @@ public sealed class RegionFilesTests : EmptyDeployment
         Assert.Equal(id, Assert.Single(Regions.ListBackups("r", ClusterA)));
         Assert.Empty(Regions.ListBackups("r", ClusterB));
         Assert.Equal("key", Text(Layout.RootKeyCopy(HsmA)));
+        Assert.NotEqual(file, RegionFiles.NewBackup(Layout, "r", [First]));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Layout.RegionBackups("r")));
     }
 
     [Fact]
@@ -207,6 +212,57 @@ public sealed class RegionFilesTests : EmptyDeployment
         Put("regions/r/region.json", text);
 
         Refused("is incomplete", () => Regions.Read("r"));
+    }
+
+    [Fact]
+    public void Region_of_the_endpoint_is_preferred_once_it_has_a_repository()
+    {
+        var endpoint = new EndpointFiles(Layout);
+        endpoint.CreateFolder();
+        endpoint.Write(new(1, "127.0.0.1", 7, "xx-test-1", PlainHttp: true));
+        Put("regions/xx-test-1/backups/file");
+        Assert.Null(Regions.TargetOf("r"));
+        Put("regions/a/region.json");
+        Assert.Equal("a", Regions.TargetOf("r"));
+
+        Put("regions/xx-test-1/region.json");
+
+        Assert.Equal("xx-test-1", Regions.TargetOf("r"));
+    }
+
+    [Fact]
+    public void Region_without_a_folder_has_no_repository_and_nothing_to_delete()
+    {
+        var entry = Entry(BackupId, "r") with { Hsm = HsmA };
+        new ApiRecordFile(Layout).Write(ApiRecord.Empty with { Backups = [entry] });
+
+        Regions.DeleteFileOf(entry);
+
+        Assert.Equal("", Regions.ReadVersion("r"));
+        Assert.Null(Regions.ReadTarget("r"));
+        Assert.Empty(Regions.FindRegionsWith(HsmA));
+    }
+
+    [Fact]
+    public void Damaged_key_is_named_and_can_be_replaced()
+    {
+        Regions.Replace("r", Folder("old"), Key);
+        var file = Put("regions/r/region.key", "damaged");
+        Refused($"{file} is not a region key", () => Regions.ReadKeyText("r"));
+
+        Regions.Replace("r", Folder("old"), Key);
+
+        Assert.Equal(Key, Regions.ReadKeyText("r"));
+    }
+
+    [Fact]
+    public void Region_gets_no_repository_when_its_key_cannot_be_written()
+    {
+        Put("regions/r/region.key/in-the-way");
+
+        Assert.ThrowsAny<SystemException>(() => Regions.Replace("r", Folder("new"), Key));
+
+        Assert.Empty(Regions.Stored);
     }
 
     private RegionRecord Folder(string name) => new(1, Directory.CreateDirectory(At(name)).FullName);

@@ -1,4 +1,5 @@
 using System.Text;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Backups;
@@ -27,5 +28,20 @@ public sealed class RegionKeyFileTests : EmptyDeployment
         File.WriteAllText(At("key"), new string('a', 64) + "\r\n", Encoding.Unicode);
 
         Assert.Equal(new string('a', 64), new RegionKeyFile(At("key")).Read());
+    }
+
+    [Fact]
+    public async Task Key_is_private_and_a_repeated_command_reads_it_only_once()
+    {
+        var (file, key) = (new RegionKeyFile(At("key")), new string('a', 64));
+        Assert.Equal((true, false), (file.HasFolder, new RegionKeyFile(At("missing/key")).HasFolder));
+        file.Write(key);
+        Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(At("key")));
+        RepeatedInput.Keep();
+        Assert.Equal(key, file.Read());
+
+        await File.WriteAllTextAsync(At("key"), "", Cancel);
+
+        Assert.Equal(key, file.Read());
     }
 }

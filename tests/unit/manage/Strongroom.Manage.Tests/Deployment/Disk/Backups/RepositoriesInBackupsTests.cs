@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Servers.Endpoint;
 
@@ -62,5 +64,46 @@ public sealed class RepositoriesInBackupsTests : EmptyDeployment
         new RepositoriesInBackups(Layout, Deployed).Install();
 
         Assert.Equal("a b c", string.Join(' ', new RegionFiles(Layout).Stored));
+    }
+
+    [Fact]
+    public void Own_repository_is_that_of_the_region_of_the_cluster()
+    {
+        var cluster = new ClusterEntry(ClusterA, "111122223333", "r", "hsm2m.medium", "FIPS", Now);
+        new ApiRecordFile(Layout).Write(ApiRecord.Empty.With(cluster));
+        Put($"clusters/{ClusterA}/regions/own/region.json");
+        var restored = new RepositoriesInBackups(Layout, Deployed);
+
+        restored.Install();
+
+        var (name, path) = Assert.Single(restored.Find());
+        Assert.Equal(("regions/own/region.json", At("regions/r/region.json")), (name, path));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Layout.RegionBackups("r")));
+    }
+
+    [Fact]
+    public void Install_continues_after_a_region_that_has_a_repository()
+    {
+        Array.ForEach(["a", "b"], region => Put($"clusters/{ClusterA}/regions/{region}/region.json"));
+        var listedFirst = Path.GetFileName(Directory.GetDirectories(At($"clusters/{ClusterA}/regions"))[0]);
+        Put($"regions/{listedFirst}/region.json");
+
+        new RepositoriesInBackups(Layout, Deployed).Install();
+
+        Assert.Equal("a b", string.Join(' ', new RegionFiles(Layout).Stored));
+    }
+
+    [Fact]
+    public void Install_can_be_repeated_after_the_key_could_not_be_moved()
+    {
+        Array.ForEach(["region.key", "region.json"], name => Put($"clusters/{ClusterA}/regions/a/{name}", name));
+        var obstacle = Directory.CreateDirectory(At("regions/a/region.key"));
+        var restored = new RepositoriesInBackups(Layout, Deployed);
+        Assert.ThrowsAny<SystemException>(restored.Install);
+        obstacle.Delete();
+
+        restored.Install();
+
+        Assert.Equal(("region.key", "region.json"), (Text("regions/a/region.key"), Text("regions/a/region.json")));
     }
 }

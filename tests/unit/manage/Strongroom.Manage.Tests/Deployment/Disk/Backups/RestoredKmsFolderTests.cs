@@ -55,4 +55,16 @@ public sealed class RestoredKmsFolderTests : EmptyDeployment
 
         Assert.All(servers, server => Assert.Equal(server, Text($"{server}/file")));
     }
+
+    [Fact]
+    public void Folder_of_an_earlier_release_has_its_servers_but_names_no_cluster()
+    {
+        var folder = new RestoredKmsFolder(Layout);
+        Assert.False(folder.HasArrived);
+        Put("restored-kms/kms/kms.json");
+        Put("vault/vault.json");
+
+        Assert.Equal((true, true, false), (folder.Exists, folder.Has("kms"), folder.Has("vault")));
+        Assert.Null(folder.Cluster);
+    }
 }

@@ -76,4 +76,29 @@ public sealed class RootKeyCopiesTests : EmptyDeployment
         copies.DeleteUnused([]);
         Assert.Equal(("", 0), (Names(Layout.BackupKeys), key.ReadByte()));
     }
+
+    [Fact]
+    public void Missing_folders_and_damaged_backups_do_not_stop_the_copy_of_a_used_key()
+    {
+        var copies = new RootKeyCopies(Layout);
+        Put($"hsms/{HsmA}/root.key", "first");
+        copies.KeepUsed([First]);
+        Put("regions/r/region.json");
+        copies.DeleteUnused([]);
+        Put("backups/damaged.backup");
+        PutBackup("backups/one.backup", HsmA);
+
+        copies.KeepUsedIn(Layout.Backups, [First]);
+
+        Assert.Equal("first", Text(copies.FileOf(HsmA)));
+    }
+
+    [Fact]
+    public void Key_of_another_machine_is_stored_in_a_private_folder()
+    {
+        new RootKeyCopies(Layout).Add(HsmA, "foreign"u8.ToArray());
+
+        Assert.Equal("foreign", Text(Layout.RootKeyCopy(HsmA)));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Layout.BackupKeys));
+    }
 }

@@ -34,6 +34,9 @@ public sealed class S3CredentialsFileTests : EmptyDeployment
     [InlineData("[default]\nhidden\n", "has no valid access key")]
     [InlineData("[default]\naws_access_key_id = ID\n", "has no valid access key")]
     [InlineData(Key + "aws_session_token = to ken\n", "has no valid access key")]
+    [InlineData("[default]\naws_access_key_id = I\u00d0\naws_secret_access_key = hidden\n", "has no valid access key")]
+    [InlineData("[default]\naws_access_key_id =\naws_secret_access_key = hidden\n", "has no valid access key")]
+    [InlineData("[default]\naws_access_key_id = ID\naws_secret_access_key =\n", "has no valid access key")]
     public void Unusable_file_is_refused_without_quoting_it(string? text, string cause)
     {
         var file = text is null ? At("credentials") : Put("credentials", text);

@@ -70,4 +70,45 @@ public sealed class ServerFoldersTests : EmptyDeployment
         Assert.Equal(counts, dates.Contains(Now.UtcDateTime));
         Assert.Contains(File.GetLastWriteTimeUtc(At("endpoint/root.key")), dates);
     }
+
+    [Fact]
+    public void Each_date_is_that_of_its_own_file()
+    {
+        var (folders, time) = (new ServerFolders(Layout), Now.UtcDateTime);
+        Assert.False(folders.HasKms);
+        File.SetLastWriteTimeUtc(Put("servers.sock"), time.AddDays(1));
+        File.SetLastWriteTimeUtc(Put("kms/kms.json"), time.AddDays(2));
+        File.SetLastWriteTimeUtc(Put("kms/records/anchor"), time.AddDays(3));
+
+        Assert.True(folders.HasKms);
+        Assert.Equal(time.AddDays(1), folders.Started);
+        Assert.Equal(time.AddDays(2), folders.KmsConfigured);
+        Assert.Equal(time.AddDays(3), folders.AnchorWritten);
+    }
+
+    [Fact]
+    public void Backup_gets_the_list_of_records_that_were_set_aside_and_notices_a_late_identity()
+    {
+        var folders = new ServerFolders(Layout);
+        Put("kms/records/anchor");
+        Put("kms/records/set-aside");
+        var listed = folders.FindForBackup(_ => false).ToArray();
+        Assert.Equal(["kms/records/anchor", "kms/records/set-aside"], listed.Select(file => file.Name));
+
+        Put("kms/first-identity.sealed");
+
+        Assert.True(folders.HasLateFile(listed));
+    }
+
+    [Fact]
+    public void MoveAside_moves_only_the_named_folders_when_there_is_no_anchor()
+    {
+        var folders = new ServerFolders(Layout);
+        Array.ForEach(["endpoint", "vault", "kms"], server => Put($"{server}/file"));
+
+        var aside = folders.MoveAside(["vault"], new TestClock(Now));
+
+        Assert.Equal((At($"before-restore-{Now.ToUnixTimeSeconds()}"), "vault"), (aside, Names(aside)));
+        Assert.Equal("kms endpoint", string.Join(' ', folders.List()));
+    }
 }

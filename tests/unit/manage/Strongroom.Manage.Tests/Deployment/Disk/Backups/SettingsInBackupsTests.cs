@@ -55,4 +55,29 @@ public sealed class SettingsInBackupsTests : EmptyDeployment
         var members = JsonNode.Parse(Text(saved.Path))!.AsObject().Select(member => member.Key);
         Assert.Equal("json receiverAuthorities", string.Join(' ', members));
     }
+
+    [Theory]
+    [InlineData("{}", 0)]
+    [InlineData("""{"audit":{"forward":[{"ca":5}]}}""", 1)]
+    [InlineData("""{"audit":{"mode":"a","mode":"b"}}""", 1)]
+    public void Backup_gets_the_earlier_settings_after_a_mistake_but_not_after_a_reset(string text, int count)
+    {
+        Deploy(First);
+        var saved = Put($"clusters/{ClusterA}/hsm-settings.json", "earlier");
+        Put(Layout.HsmSettings(First.Id), text);
+
+        var files = new SettingsInBackups(Layout, Deployed).Find();
+
+        Assert.Equal((count, "earlier"), (files.Length, Text(saved)));
+    }
+
+    [Fact]
+    public void Backup_goes_on_without_settings_when_they_cannot_be_written()
+    {
+        Deploy(First);
+        Put(Layout.HsmSettings(First.Id), """{"zeroizeAfterFailedUnseals":5}""");
+        Put($"clusters/{ClusterA}/hsm-settings.json/in-the-way");
+
+        Assert.Empty(new SettingsInBackups(Layout, Deployed).Find());
+    }
 }

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Backups;
@@ -22,6 +23,7 @@ public sealed class TrialHsmFolderTests : EmptyDeployment
         folder.Delete();
         Assert.False(folder.Exists);
         Assert.Equal("records", Text($"{kept}/log"));
+        Assert.Equal(At($"tested-backups/{HsmA}"), kept);
     }
 
     [Fact]
@@ -32,5 +34,20 @@ public sealed class TrialHsmFolderTests : EmptyDeployment
         new TrialHsmFolder(Layout).Delete();
 
         Assert.Equal(0, key.ReadByte());
+    }
+
+    [Fact]
+    public void Folder_is_private_and_a_check_releases_its_lock()
+    {
+        var folder = new TrialHsmFolder(Layout);
+        folder.Delete();
+
+        folder.Create();
+
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(folder.Root));
+        Assert.Equal("CA", Text(folder.SaveTrustAnchor("CA")));
+        Assert.True(folder.IsLeftBehind());
+        using var heldLock = folder.TryLock();
+        Assert.NotNull(heldLock);
     }
 }

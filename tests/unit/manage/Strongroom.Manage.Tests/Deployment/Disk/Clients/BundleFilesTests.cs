@@ -1,6 +1,8 @@
+using System.Security.Cryptography;
 using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Files;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Clients;
 
@@ -50,6 +52,8 @@ public sealed class BundleFilesTests : EmptyDeployment
         Refused("has format 2", () => BundleFiles.Read(At("newer")));
         Refused("cluster_key is missing or not valid", () => BundleFiles.Read(At("invalid")));
         Refused("it is empty", () => BundleFiles.Read(Put("empty", "null")));
+        BundleFiles.Write(At("ca"), bundle with { ClusterCa = PemEncoding.WriteString("CERTIFICATE", new byte[9]) });
+        Refused($"{At("ca")} is not a bundle", () => BundleFiles.Read(At("ca")));
     }
 
     [Fact]
@@ -81,6 +85,43 @@ public sealed class BundleFilesTests : EmptyDeployment
         BundleFiles.FinishDraft(file);
         Assert.False(BundleFiles.HasDraft(file));
         Assert.True(BundleFiles.Read(file).IsSame(bundle));
+    }
+
+    [Fact]
+    public void Lock_of_a_draft_is_held_until_it_is_disposed_or_refused()
+    {
+        using (BundleFiles.LockDraft(At("web.bundle")))
+        {
+            using var second = FileLock.TryTake(At("web.bundle.new.lock"));
+            Assert.Null(second);
+        }
+
+        Refused("another command has written", () => BundleFiles.LockDraft(Put("web.bundle")));
+
+        Assert.False(Has("web.bundle.new.lock"));
+    }
+
+    [Fact]
+    public void Rewritten_bundles_keep_the_mode_of_the_operator_and_a_deleted_one_is_not_created()
+    {
+        const UnixFileMode Chosen = PrivateFile.OwnerOnly | UnixFileMode.GroupRead;
+        var given = NewBundle();
+        var present = given with { Hsms = ["127.0.0.3:2223"] };
+        Put("env");
+        Assert.Null(BundleFiles.ReadInstalled(Layout));
+        BundleFiles.Write(At("bundle"), given);
+        BundleFiles.WriteInstalled(Layout, given);
+        string[] files = [At("bundle"), At("installed.json")];
+        Array.ForEach(files, file => File.SetUnixFileMode(file, Chosen));
+
+        BundleFiles.Update(At("bundle"), given, present);
+        BundleFiles.WriteInstalled(Layout, present);
+
+        Assert.All(files, file => Assert.Equal(Chosen, File.GetUnixFileMode(file)));
+        Assert.True(BundleFiles.ReadInstalled(Layout)!.IsSame(present));
+        File.CreateSymbolicLink(At("link"), At("deleted"));
+        BundleFiles.Update(At("link"), present, given);
+        Assert.False(Has("deleted"));
     }
 
     private static Bundle NewBundle()

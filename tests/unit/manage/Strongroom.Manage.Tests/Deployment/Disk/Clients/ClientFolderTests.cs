@@ -53,4 +53,49 @@ public sealed class ClientFolderTests : EmptyDeployment
         Assert.False(folder.IsOf(Deployed) || Has("env"));
         Assert.Null(folder.ReadFacts(ClusterA));
     }
+
+    [Fact]
+    public void Damaged_folder_has_no_facts_and_lacks_no_CA()
+    {
+        var folder = new ClientFolder(Layout);
+        Put(ClientConfiguration.PathIn(Layout), "{");
+
+        Assert.Null(folder.ReadFacts(ClusterA));
+        Assert.False(folder.Lacks(Put("new.crt", "CA")));
+    }
+
+    [Fact]
+    public void Label_certificate_and_learned_key_are_those_of_the_connected_cluster()
+    {
+        var folder = new ClientFolder(Layout);
+        Put(
+            ClientConfiguration.PathIn(Layout),
+            $$"""
+            {"clusters":[
+              {"cluster_id":"{{ClusterB}}","label":"other","cluster_key_sha256":"other"},
+              {"cluster_id":"{{ClusterA}}","label":"own","cluster_key_sha256":"own",
+               "learned_file":"{{folder.Learned}}","client_cert_path":"{{Put("own.crt")}}"}
+            ]}
+            """
+        );
+
+        folder.ResetLearned(ClusterA);
+
+        Assert.Equal("own", folder.FindLabel());
+        Assert.Equal(At("own.crt"), folder.FindClientCertificate(ClusterA).Certificate);
+        Assert.Contains("\"own\"", Text(folder.Learned), StringComparison.Ordinal);
+        Assert.True(File.GetUnixFileMode(folder.Learned).HasFlag(PrivateFile.Everyone));
+    }
+
+    [Fact]
+    public void New_CA_keeps_the_mode_that_the_operator_of_a_client_has_set()
+    {
+        var folder = new ClientFolder(Layout);
+        Put("installed.json");
+        File.SetUnixFileMode(Put(folder.Authority, "old"), PrivateFile.OwnerOnly);
+
+        folder.WriteAuthority("new");
+
+        Assert.Equal(("new", PrivateFile.OwnerOnly), (Text(folder.Authority), File.GetUnixFileMode(folder.Authority)));
+    }
 }

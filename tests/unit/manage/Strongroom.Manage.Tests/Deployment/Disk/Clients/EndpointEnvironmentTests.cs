@@ -26,6 +26,9 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
         Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(At("endpoint/env")));
         Assert.True(File.GetUnixFileMode(At("bin/aws")).HasFlag(UnixFileMode.UserExecute));
         Assert.Contains("/endpoint/env", Text("env"), StringComparison.Ordinal);
+        Assert.Equal(ShellEnvironment.Begin(Layout), File.ReadAllLines(At("env"))[1..^1]);
+        Assert.Equal("755", Convert.ToString((int)File.GetUnixFileMode(At("bin/aws")), 8));
+        Assert.DoesNotContain("AWS_ENDPOINT_URL_KMS", Text("bin/aws"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -83,6 +86,7 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
     [Theory]
     [InlineData(false, false, "")]
     [InlineData(true, false, "KMS")]
+    [InlineData(true, true, "KMS")]
     [InlineData(false, true, "STS CLOUDHSM_V2 KMS IAM")]
     public void Development_mode_exports_a_dummy_key_and_the_chosen_endpoints(bool onlyKms, bool onlyOwn, string services)
     {
@@ -104,6 +108,8 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
     public void Variables_and_the_file_have_the_key_of_the_administrator()
     {
         Refused("has no endpoint", () => EndpointEnvironment.Variables(Layout));
+        Refused(EndpointFiles.Missing(Layout).Message, () => EndpointEnvironment.KmsAccessOf(Layout, _ => null));
+        Assert.Null(EndpointEnvironment.FindIgnoredCredentials(Layout, _ => "other"));
         var (id, secret) = CreateEndpoint();
 
         Assert.Equal(
@@ -201,6 +207,44 @@ public sealed class EndpointEnvironmentTests : EmptyDeployment
 
         Assert.Null(EndpointEnvironment.FindIgnoredCredentials(Layout, _ => "other"));
         Refused("has no access key", () => EndpointEnvironment.Variables(Layout));
+    }
+
+    [Fact]
+    public void Cluster_for_production_gets_no_dummy_key_from_a_file_of_development_mode()
+    {
+        Deploy();
+        new EndpointFiles(Layout).Write(new(1, "127.0.0.1", 7, "xx-test-1", PlainHttp: true));
+        DevelopmentRecord.Default.Write(Layout);
+
+        EndpointEnvironment.Write(Layout);
+
+        Assert.Contains("unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY", File.ReadAllLines(At("endpoint/env")));
+    }
+
+    // PATH has no aws at first, and then one that prints its arguments.
+    [Fact]
+    public async Task Wrapper_reports_a_missing_aws_and_skips_options_without_a_value()
+    {
+        EndpointEnvironment.Write(Layout, "https://127.0.0.1:7", "xx-test-1", null, ["KMS"]);
+        const string Script = """
+            mkdir next && ln -s "$(command -v grep)" next/grep || exit
+            unset AWS_ENDPOINT_URL
+            run() { PATH="$PWD/next" AWS_ENDPOINT_URL_KMS=own /bin/sh bin/aws "$@" 2>&1; }
+            run kms; echo "status $?"
+            printf '#!/bin/sh\necho "$@"\n' > next/aws && chmod +x next/aws || exit
+            for option in --debug --no-paginate --cli-auto-prompt --region=r; do run $option kms; done
+            """;
+        var start = new ProcessStartInfo("/bin/sh", ["-c", Script]) { WorkingDirectory = Layout.Root };
+        start.RedirectStandardOutput = true;
+
+        using var shell = Process.Start(start)!;
+        var lines = (await shell.StandardOutput.ReadToEndAsync(Cancel)).TrimEnd().Split('\n');
+        await shell.WaitForExitAsync(Cancel);
+
+        Assert.StartsWith("aws: the AWS CLI is not installed", lines[0], StringComparison.Ordinal);
+        Assert.Equal("status 127", lines[1]);
+        string[] options = ["--debug", "--no-paginate", "--cli-auto-prompt", "--region=r"];
+        Assert.Equal(options.Select(option => $"--endpoint-url own {option} kms"), lines.Skip(2));
     }
 
     private (string Id, string Secret) CreateEndpoint()

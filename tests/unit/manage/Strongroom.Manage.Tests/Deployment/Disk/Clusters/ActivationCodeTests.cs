@@ -1,3 +1,4 @@
+using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
 
@@ -16,5 +17,15 @@ public sealed class ActivationCodeTests : EmptyDeployment
         code.Delete();
 
         Refused($"{ClusterA} waits for its activation code", () => code.Read(Deployed));
+    }
+
+    [Fact]
+    public void Missing_code_advises_to_activate_or_to_delete_this_cluster()
+    {
+        var advice = Assert.Throws<RefusalException>(() => new ActivationCode(Layout).Read(Deployed)).Remedy;
+
+        var folder = ShellWord.Quote(Layout.Root);
+        Assert.Contains($" cluster activate --dir {folder} --cluster {ClusterA}\n", advice, StringComparison.Ordinal);
+        Assert.EndsWith($" cluster delete --dir {folder} {ClusterA}", advice, StringComparison.Ordinal);
     }
 }

@@ -1,4 +1,6 @@
 using System.Security.Cryptography;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Clusters;
@@ -66,5 +68,30 @@ public sealed class ApprovalKeyFileTests : EmptyDeployment
 
         Assert.Equal(plain.PublicKey.ToArray(), older.PublicKey.ToArray());
         Refused("older format", () => ApprovalKeyFile.Open(encrypted));
+    }
+
+    [Fact]
+    public void Create_encrypts_the_key_with_600000_iterations_in_a_new_private_folder()
+    {
+        ApprovalKeyFile.Create(At("keys/alice.key"), "passphrase"u8);
+
+        var pem = Text("keys/alice.key");
+        Assert.StartsWith("-----BEGIN ENCRYPTED PRIVATE KEY-----", pem, StringComparison.Ordinal);
+        var der = Convert.FromBase64String(pem[PemEncoding.Find(pem).Base64Data]);
+        Assert.Contains($"0203{600_000:X6}", Convert.ToHexString(der), StringComparison.Ordinal); // INTEGER, 3 bytes
+        Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(At("keys/alice.key")));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("keys")));
+    }
+
+    [Fact]
+    public void Open_advises_to_convert_an_EC_key_with_the_older_encryption()
+    {
+        var pem = PemEncoding.WriteString("EC PRIVATE KEY", new byte[48]);
+        var headers = $"\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,{new string('0', 32)}\n";
+        var file = Put("encrypted", pem.Insert(pem.IndexOf('\n', StringComparison.Ordinal), headers));
+
+        var refusal = Assert.Throws<RefusalException>(() => ApprovalKeyFile.Open(file));
+
+        Assert.Equal($"openssl pkcs8 -topk8 -in {file} -out new.key", refusal.Remedy);
     }
 }
