@@ -95,6 +95,7 @@ public sealed class CertificateTableTests : IDisposable
         var file = Write("both.crt", $"{later.ExportCertificatePem()}\n{_certificate.ExportCertificatePem()}");
 
         Assert.Equal((End, End.AddYears(1)), (CertificateDates.OfChain(file), CertificateDates.OfAuthorities(file)));
+        Assert.Equal(End, DatedCertificate.OfChain(CertificateKind.Cluster, "c", file).Expires);
     }
 
     [Fact]

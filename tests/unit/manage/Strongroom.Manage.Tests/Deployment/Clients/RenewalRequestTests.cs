@@ -105,6 +105,9 @@ public sealed class RenewalRequestTests : IDisposable
         Assert.True(Parse((string)arguments["owner_root"]!).NotAfter > Now.AddYears(19));
         Assert.Equal(_customer.ReadCertificate().Trim(), ((string)arguments["customer_ca"]!).Trim());
         Assert.Throws<RefusalException>(() => PackedCertificates.Unpack(answer, 3));
+        Assert.Throws<RefusalException>(() => PackedCertificates.Unpack(answer, 99));
+        Assert.Throws<RefusalException>(() => PackedCertificates.Unpack("certificates not Base64!", 1));
+        Assert.Throws<RefusalException>(() => PackedCertificates.Unpack("certificates ////", 1));
 
         string RefusalOf(CustomerAuthority? customer) =>
             Assert.Throws<RefusalException>(() => request.Answer(question, key, _roots, customer, default, Now)).Message;

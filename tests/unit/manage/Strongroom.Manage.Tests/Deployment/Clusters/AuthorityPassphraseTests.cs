@@ -58,6 +58,29 @@ public sealed class AuthorityPassphraseTests : IDisposable
         Assert.Equal(before, ReadFiles());
     }
 
+    [Fact]
+    public void Nothing_changes_while_another_command_changes_the_keys()
+    {
+        _customer.CreateMissing(Now, "Example", Old);
+
+        using (UnfinishedRoots.Lock(_folder.Path))
+        {
+            Assert.StartsWith("Another command", Assert.Throws<RefusalException>(() => Change(Old, New)).Message);
+        }
+
+        _roots.Check(Old);
+    }
+
+    [Fact]
+    public void New_passphrase_must_differ_from_each_form_of_the_present_one()
+    {
+        var passphrase = new AuthorityPassphrase(_folder.Path, null);
+
+        var refusal = Assert.Throws<RefusalException>(() => passphrase.Change([Old, New], New, ProgressReport.Ignored));
+
+        Assert.StartsWith("The new passphrase is the same", refusal.Message);
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private void Change(byte[] present, byte[] next) => new AuthorityPassphrase(_folder.Path, _customer).Change([present], next, ProgressReport.Ignored);

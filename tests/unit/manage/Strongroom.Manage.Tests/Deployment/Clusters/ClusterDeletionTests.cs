@@ -112,6 +112,22 @@ public sealed class ClusterDeletionTests : IDisposable
         Assert.Equal(isInEtcd, Directory.Exists(Layout.LostAudit(hsm)));
     }
 
+    [Fact]
+    public async Task Deletion_overwrites_the_root_key_and_keeps_no_log_of_a_cluster_with_its_own_etcd()
+    {
+        var cluster = Deleted with { Etcd = [new("etcd-1", "127.0.0.1")] };
+        var hsm = Make(cluster, $"etcd://127.0.0.1:2379/{Deleted.Cluster}?ca=/ca&cert=/crt&key=/key");
+        Directory.CreateDirectory(Path.Combine(Layout.Hsm(hsm), "audit"));
+        using var key = File.OpenHandle(Layout.RootKey(hsm), share: FileShare.ReadWrite | FileShare.Delete);
+
+        await new ClusterDeletion(Layout).RunAsync(cluster, CancellationToken.None);
+
+        var content = new byte[3];
+        Assert.Equal(3, RandomAccess.Read(key, content, 0));
+        Assert.Equal(new byte[3], content);
+        Assert.False(Directory.Exists(Layout.LostAudit(hsm)));
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private HsmId Make(DeployedCluster cluster, string store)

@@ -2,6 +2,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters;
@@ -56,6 +57,22 @@ public sealed class EarlierHsmsTests
         Assert.Equal(isEarlier, (await earlier.AdaptAsync(change, cancel)).Key.IsEmpty);
         hsm.Stop();
         Assert.False((await earlier.AdaptAsync(change, cancel)).Key.IsEmpty);
+    }
+
+    [Fact]
+    public async Task Hsm_that_refuses_its_report_does_not_hide_an_earlier_one()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var machine = new ScriptedHsms();
+        machine.Add().Refuse(Function.GetHsmReport, Ckr.DeviceError, "broken");
+        var second = machine.Add();
+        var earlier = new EarlierHsms(new(machine.Layout), machine.Cluster);
+        var change = new ApprovedChange(ApprovedOperation.EnrolKmsServer, "west") { Key = new byte[32] };
+        Assert.False((await earlier.AdaptAsync(change, cancel)).Key.IsEmpty);
+
+        second.Report = second.Report with { Version = "0.9.0" };
+
+        Assert.True((await earlier.AdaptAsync(change, cancel)).Key.IsEmpty);
     }
 
     [Theory]

@@ -34,6 +34,19 @@ public sealed class KeyRuleTests : IDisposable
         Assert.Equal([("second_approver", true)], Check(All, Good, usersQuorum: 1));
     }
 
+    [Theory]
+    [InlineData(1UL, 2UL, 2UL, "user")]
+    [InlineData(2UL, 1UL, 2UL, "quorum")]
+    [InlineData(2UL, 2UL, 1UL, "cluster")]
+    public void Each_service_is_checked_against_its_own_quorum(ulong user, ulong quorum, ulong cluster, string weak)
+    {
+        var settings = new GetQuorumSettingsReply(user, quorum, cluster, 600, 600);
+
+        var finding = Assert.Single(RuleCheck.OfCluster(Read(All), Cluster, settings, [], Now));
+
+        Assert.Equal($"the quorum service {weak} needs only one admin", finding.Reason);
+    }
+
     [Fact]
     public void Unknown_facts_are_reported_as_unchecked() =>
         Assert.Equal([("rotate_within_days", false), ("non_extractable", false)], Check(All, Good with { MaterialSince = null, IsExtractable = null }));
@@ -104,6 +117,8 @@ public sealed class KeyRuleTests : IDisposable
             """,
             string.Join('\n', findings.Select(finding => finding.Reason))
         );
+        Assert.All(findings, finding => Assert.Equal(Cluster, finding.Scope));
+        Assert.Equal(keys, findings.Skip(2).Select(finding => finding.Key!).ToArray());
         Assert.Empty(Check("""{"clusters": {"*": {"rotate_within_days": 30}}}""", Good with { IsExtractable = null, Approvals = 0 }));
     }
 

@@ -79,6 +79,7 @@ public sealed class PendingRequestsTests : IAsyncDisposable
             first => Assert.Contains("waits for 2 admins. Each admin runs", first.Text),
             second => Assert.EndsWith("waits for 1 admin.", second.Text)
         );
+        Assert.EndsWith("--address 127.0.0.7", _hsms.Folder.Reports[0].Text);
     }
 
     [Fact]
@@ -91,6 +92,27 @@ public sealed class PendingRequestsTests : IAsyncDisposable
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => waiting.WaitAsync(Waiting.Limit, Cancel));
 
         Assert.Contains("Request 7 was rejected", refusal.Message);
+    }
+
+    [Theory]
+    [InlineData("request 3 (code 12-34) waits", "12-34")]
+    [InlineData("Quorum approval is required: request 3 (code 12-34) now waits", "12-34")]
+    [InlineData("Quorum approval is required", null)]
+    [InlineData("approved: request 3 (code 12-34) now waits", null)]
+    public void Refusal_is_a_wait_only_when_it_names_a_request_that_lacks_approvals(string cause, string? code)
+    {
+        var refused = new HsmRefusedException("", Ckr.FunctionRejected, cause);
+
+        Assert.Equal(code is not null, PendingRequests.IsWaiting(refused));
+        Assert.Equal(code, PendingRequests.FindAwaitedCode(refused));
+    }
+
+    [Fact]
+    public void Refusal_of_new_rights_names_its_request()
+    {
+        var refusal = new RefusalException("Admins approve new credentials and rights: request 3 (code 12-34) waits");
+
+        Assert.Equal("12-34", PendingRequests.FindAwaitedCode(refusal));
     }
 
     [Fact]
@@ -147,6 +169,8 @@ public sealed class PendingRequestsTests : IAsyncDisposable
         var requests = new PendingRequests(site.Layout, site.Cluster);
         var refused = new HsmRefusedException("", Ckr.FunctionRejected, $"request 7 (code {OperationTexts.Code(Open.Acts)}) waits for 2 admins");
         site.Hsm.On((ListRequestsRequest _) => new ListRequestsReply([Open, Open]));
+        await Assert.ThrowsAsync<RefusalException>(() => requests.ReadAwaitedAsync(refused, Cancel));
+        site.Hsm.On((ListRequestsRequest _) => new ListRequestsReply([]));
         await Assert.ThrowsAsync<RefusalException>(() => requests.ReadAwaitedAsync(refused, Cancel));
         site.Hsm.On((ListRequestsRequest _) => new ListRequestsReply([Open with { Acts = "delete carl" }, Open]));
         site.Note(

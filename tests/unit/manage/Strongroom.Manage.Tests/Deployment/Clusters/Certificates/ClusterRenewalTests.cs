@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Disk.Setup;
@@ -6,6 +7,7 @@ using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Manage.Tests.Deployment.Machines.Joining;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters.Certificates;
@@ -77,6 +79,21 @@ public sealed class ClusterRenewalTests : IAsyncDisposable
 
         serving.On<RenewTrustAnchorRequest, RenewTrustAnchorReply>(request => new(request.Replaces + 1));
         Assert.Equal(5UL, await Renewal.RenewClientAuthorityAsync("pem", 4, [], Cancel));
+    }
+
+    [Fact]
+    public async Task Hsm_gets_the_authority_and_the_passwords_and_its_refusal_is_passed_on()
+    {
+        var hsm = _hsms.Add();
+        hsm.On<RenewTrustAnchorRequest, RenewTrustAnchorReply>(request =>
+            throw new HsmRefusedException("", Ckr.PinIncorrect, $"{request.Certificates} {request.Words.Length}")
+        );
+
+        var refused = await Assert.ThrowsAsync<HsmRefusedException>(() =>
+            Renewal.RenewClientAuthorityAsync("pem", 0, [new("alice", default, default)], Cancel)
+        );
+
+        Assert.Equal("pem 1", refused.Cause);
     }
 
     public ValueTask DisposeAsync() => _hsms.DisposeAsync();

@@ -2,6 +2,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Deleting;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Wire;
@@ -93,6 +94,13 @@ public sealed class ConfirmedClusterDeletionTests : IAsyncDisposable
         site.Hsm.On((ListHsmsRequest _) => new ListHsmsReply([new(site.Hsm.Name, address, 2223, "a")]));
         await Assert.ThrowsAsync<OperationCanceledException>(() => DeclineAsync(site));
         Assert.StartsWith($"This deletes {site.Hsm.Name}. Its audit log is kept.", site.Printed);
+
+        await new ConfirmedClusterDeletion(site.Layout, site.Folder, TimeProvider.System).RunAsync(
+            site.Cluster,
+            site.Hsm.Stop,
+            Cancel
+        );
+        Assert.Contains("is deleted\nIts sealed records are still in etcd.", site.Printed);
     }
 
     [Fact]
@@ -103,6 +111,50 @@ public sealed class ConfirmedClusterDeletionTests : IAsyncDisposable
         await DeleteAsync(() => { });
 
         Assert.Equal($"{MachineFolder.ClusterName} has no HSM, and so neither users nor keys.\n{MachineFolder.ClusterName} is deleted", _hsms.Printed);
+    }
+
+    [Fact]
+    public async Task Deletion_on_one_of_several_machines_says_how_to_begin_again()
+    {
+        _hsms.Folder.Save(_hsms.Cluster with { Member = new("a", "127.0.0.1", "store") });
+
+        await DeleteAsync(() => { });
+
+        Assert.Contains($"{MachineFolder.ClusterName} is deleted from this machine.", _hsms.Printed);
+        Assert.EndsWith("Then the machine can join.", _hsms.Printed);
+    }
+
+    [Fact]
+    public async Task Hsms_of_another_cluster_are_not_reported_and_do_not_stop_the_deletion()
+    {
+        _hsms.Add().Stop();
+        var deleted = _hsms.Cluster;
+        _hsms.Folder.Save(deleted with { Cluster = "cluster-zzzzzzzzzzz" });
+        var other = _hsms.Add();
+        other.Stop();
+        var deletion = new ConfirmedClusterDeletion(_hsms.Layout, _hsms.Folder, TimeProvider.System);
+
+        await deletion.RunAsync(deleted, () => _hsms.Add().Stop(), Cancel);
+
+        Assert.DoesNotContain(other.Name, _hsms.Printed);
+        Assert.Equal(_hsms.Cluster.Cluster, Assert.Single(DeploymentFile.Read(_hsms.Layout).Clusters).Cluster);
+    }
+
+    [Fact]
+    public async Task Deletion_waits_while_another_command_changes_the_hsms()
+    {
+        var hsm = _hsms.Add();
+        hsm.Stop();
+        using var otherCommand = await HsmChanges.BeginAsync(_hsms.Layout, _hsms.Folder, TimeProvider.System, Cancel);
+        using var interrupt = new CancellationTokenSource();
+        var deletion = new ConfirmedClusterDeletion(_hsms.Layout, _hsms.Folder, TimeProvider.System);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            deletion.RunAsync(_hsms.Cluster, interrupt.Cancel, interrupt.Token)
+        );
+
+        Assert.Contains("Another command is changing the HSMs", _hsms.Printed);
+        Assert.True(File.Exists(_hsms.Layout.RootKey(hsm.Deployed.Id)));
     }
 
     private static Task DeclineAsync(ScriptedServingHsm site) =>

@@ -1,6 +1,8 @@
+using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.KeyRotation;
 using Strongroom.Deployment.Procedures;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters.KeyRotation;
@@ -98,6 +100,14 @@ public sealed class ClusterKeyRotationTests : IAsyncDisposable
         await Assert.ThrowsAsync<RefusalException>(() => Rotation().ScheduleAsync(30, Cancel));
 
         Assert.Equal("", _site.Calls);
+    }
+
+    [Fact]
+    public async Task Other_refusals_do_not_ask_for_an_upgrade()
+    {
+        _site.Hsm.Refuse(Function.GetClusterRotation, Ckr.ArgumentsBad, "refused");
+
+        await Assert.ThrowsAsync<HsmRefusedException>(() => Rotation().ReadAsync(Cancel));
     }
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();

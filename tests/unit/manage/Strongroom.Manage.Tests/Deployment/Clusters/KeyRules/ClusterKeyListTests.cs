@@ -20,7 +20,7 @@ public sealed class ClusterKeyListTests : IAsyncDisposable
 
     private readonly ScriptedServingHsm _site = new();
 
-    public ClusterKeyListTests() => _site.Hsm.On<SearchKeysRequest, SearchKeysReply>(Search);
+    public ClusterKeyListTests() => _site.Hsm.On<SearchKeysRequest, SearchKeysReply>(request => Search(Keys, request));
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -41,6 +41,22 @@ public sealed class ClusterKeyListTests : IAsyncDisposable
             """,
             string.Join('\n', keys.Select(key => $"{key.Scope} {key.Id} {key.Name} {key.Owner} {key.Kind} {key.IsExtractable} {key.Approvals}"))
         );
+    }
+
+    [Fact]
+    public async Task List_names_each_key_type_and_fails_when_the_hsm_refuses_an_existing_key()
+    {
+        ulong[] types = [Ckk.Ec, Ckk.GenericSecret, Ckk.Des3, Ckk.EcEdwards, Ckk.EcMontgomery, Ckk.MlKem, Ckk.MlDsa];
+        StoredKey[] stored = [.. types.Select((type, at) => new StoredKey((ulong)at + 1, Cko.SecretKey, type, "a", false))];
+        _site.Hsm.On<SearchKeysRequest, SearchKeysReply>(request => Search(stored, request));
+        _site.Hsm.On((GetKeyInfoRequest _) => new GetKeyInfoReply("user", [], 0, 0));
+
+        var keys = await ClusterKeyList.ReadAsync(_site.Admin, "c", Cancel);
+
+        var names = keys.Select(key => key.Kind!.Split(' ')[0]);
+        Assert.Equal("EC generic 3DES EdDSA Montgomery ML-KEM ML-DSA", string.Join(' ', names));
+        _site.Hsm.Refuse(Function.GetKeyInfo, Ckr.ArgumentsBad, "refused");
+        await Assert.ThrowsAsync<HsmRefusedException>(() => ClusterKeyList.ReadAsync(_site.Admin, "c", Cancel));
     }
 
     [Fact]
@@ -75,9 +91,9 @@ public sealed class ClusterKeyListTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
     // A page has two keys.
-    private static SearchKeysReply Search(SearchKeysRequest request)
+    private static SearchKeysReply Search(StoredKey[] keys, SearchKeysRequest request)
     {
-        var found = Array.FindAll(Keys, key =>
+        var found = Array.FindAll(keys, key =>
             key.Handle > request.After && request.Query.All(term => key.ValueOf(term.Type!.Value).AsSpan().SequenceEqual(term.Value!.Value.Span))
         );
         var page = found

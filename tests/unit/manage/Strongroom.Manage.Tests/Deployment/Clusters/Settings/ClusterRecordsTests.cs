@@ -1,6 +1,7 @@
 using System.Text;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Clusters.KeyRules;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Clusters.Settings.Merging;
@@ -57,6 +58,48 @@ public sealed class ClusterRecordsTests : IAsyncDisposable
 
         Records.Change(WithBytes(1));
         Assert.NotNull(_hsms.Stored.ContentOf("tests/a"));
+    }
+
+    [Fact]
+    public void Change_skips_hsms_that_cannot_read_and_is_not_committed_when_its_hsm_stops()
+    {
+        _hsms.Add().Refuse(Function.ReadSharedRecords, Ckr.DeviceError, "broken");
+        _hsms.Add().On<ReadSharedRecordsRequest, ReadSharedRecordsReply>(_ => new("it is sealed", 0, 0, [], false));
+        var serving = _hsms.Add();
+
+        var refusal = Assert.Throws<RefusalException>(() => Records.Change(StopAndChange));
+
+        Assert.Equal(Problem.NotCommitted, refusal.Problem);
+        Assert.StartsWith($"{serving.Name} has not confirmed the change", refusal.Message);
+
+        RecordSet StopAndChange(RecordSet records)
+        {
+            serving.Stop();
+            return WithBytes(1)(records);
+        }
+    }
+
+    [Fact]
+    public void Refusal_of_a_current_hsm_prevents_a_change_that_other_machines_would_miss()
+    {
+        _hsms.Add().Refuse(Function.ReadSharedRecords, Ckr.DeviceError, "the disk is full");
+        _hsms.AddRemote();
+        var records = Records;
+
+        Assert.Null(records.Read());
+
+        Assert.Contains("the disk is full", Assert.Throws<RefusalException>(records.RequireAlone).Message);
+    }
+
+    [Fact]
+    public void Change_that_waits_for_admins_names_its_request()
+    {
+        _hsms.Add().Refuse(Function.WriteSharedRecord, Ckr.FunctionRejected, Pending);
+
+        var refusal = Assert.Throws<RefusalException>(() => Records.Change(WithBytes(1)));
+
+        Assert.Equal("1111-2222-3333", PendingRequests.FindAwaitedCode(refusal));
+        Assert.StartsWith(PendingRequests.HowToApprove, refusal.Remedy);
     }
 
     [Fact]

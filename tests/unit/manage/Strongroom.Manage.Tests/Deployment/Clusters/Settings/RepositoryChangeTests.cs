@@ -66,6 +66,19 @@ public sealed class RepositoryChangeTests : IAsyncDisposable
         Assert.Equal(_hsms.Folder.PathOf(isRefused ? "former" : "next"), Regions.Read(Region)!.Store);
     }
 
+    [Fact]
+    public async Task Return_to_a_former_repository_withdraws_its_move_notice()
+    {
+        _hsms.Add();
+        var folder = Directory.CreateDirectory(_hsms.Folder.PathOf("next")).FullName;
+        var notice = Path.Combine(folder, $"{MachineFolder.ClusterName}.moved");
+        File.WriteAllText(notice, "elsewhere");
+
+        await ChangeAsync("key");
+
+        Assert.False(File.Exists(notice));
+    }
+
     public ValueTask DisposeAsync() => _hsms.DisposeAsync();
 
     private Task ChangeAsync(string keyFile) =>

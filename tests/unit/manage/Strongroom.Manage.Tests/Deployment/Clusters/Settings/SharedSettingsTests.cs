@@ -47,6 +47,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
 
         Assert.Empty(A.Update().Concat(B.Update()).Concat(A.Update()));
         Assert.True(Assert.Single(B.Findings).IsFault);
+        Assert.EndsWith($"LOCATION --region {Region} --region-key FILE", Assert.Single(B.Findings).Remedy);
 
         await SetRepositoryAsync(B, "chosen");
         A.Update();
@@ -263,6 +264,58 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
         UpdateBoth();
 
         Assert.All([A, B], machine => Assert.Equal(5, new KmsFiles(machine.Layout).Read()!.Quotas!["*"]));
+    }
+
+    [Fact]
+    public void Region_keys_that_differ_only_in_case_are_no_conflict()
+    {
+        new RegionFiles(A.Layout).Replace(Region, new(1, A["store"]), new string('a', 64));
+        new RegionFiles(B.Layout).Replace(Region, new(1, A["store"]), new string('A', 64));
+
+        UpdateBoth();
+
+        Assert.Empty(B.Findings);
+    }
+
+    [Fact]
+    public void Restore_of_a_KMS_concerns_only_its_cluster_and_ends_with_the_merge()
+    {
+        A.Write(Kms, """{"format": 1, "cluster": "c", "server": "a"}""");
+        A.Update();
+
+        A.Settings.PrepareRestoreOfKms();
+        Assert.True(A.Settings.IsRestoring("c"));
+        Assert.False(A.Settings.IsRestoring(TestHsm.Cluster));
+
+        A.Update();
+        Assert.False(A.Settings.IsRestoring("c"));
+    }
+
+    [Fact]
+    public void Settings_of_a_KMS_are_committed_and_inherited_without_the_servers()
+    {
+        A.Write(Kms, """{"format": 1, "cluster": "c", "server": "a", "quotas": {"*": 5}}""");
+        B.Write(Kms, """{"format": 1, "cluster": "c", "server": "b"}""");
+        var kms = new KmsFiles(B.Layout);
+
+        // The KMS has not imported this machine's records yet.
+        Assert.Empty(A.Findings);
+
+        A.CopyRecords();
+        A.Settings.Update(withKms: false);
+        B.Update();
+        Assert.Null(kms.Read()!.Quotas);
+
+        var timeout = new KmsSetting(new KmsFiles(A.Layout), "proxy_timeout_ms");
+        A.Settings.CommitEdits();
+        A.Settings.Set(timeout, 700, () => timeout.Write(700));
+        B.CopyRecords();
+        B.Settings.Inherit(new KmsSetting(kms, "proxy_timeout_ms"));
+        Assert.Equal(700, kms.Read()!.ProxyTimeoutMs);
+        Assert.Null(kms.Read()!.Quotas);
+
+        B.Update();
+        Assert.Equal(5, kms.Read()!.Quotas!["*"]);
     }
 
     [Fact]

@@ -122,5 +122,6 @@ internal sealed class SharingMachine : IRecordKeeper, IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private void CopyRecords() => _records.Update(local => local with { Committed = _store.Value!, Home = RecordHome.SharedKms, Revision = 1 });
+    /// <summary>Gives this machine the KMS's records, without merging them.</summary>
+    public void CopyRecords() => _records.Update(local => local with { Committed = _store.Value!, Home = RecordHome.SharedKms, Revision = 1 });
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Settings.Merging;
@@ -238,6 +239,84 @@ public sealed class SettingMergeTests : IDisposable
         Assert.Equal(_a.ConflictRemedy, finding.Remedy);
     }
 
+    [Fact]
+    public void Each_kind_of_unreadable_setting_is_a_failure_and_a_finding()
+    {
+        Exception[] failures =
+        [
+            new RefusalException("refused"),
+            new IdentityException("changed"),
+            new IOException("broken"),
+            new UnauthorizedAccessException("denied"),
+            new InvalidOperationException("another type"),
+            new ArgumentException("a name twice"),
+        ];
+        _store.Put("a", "1", 1);
+
+        foreach (var failure in failures)
+        {
+            _a.Failure = () => failure;
+            Update();
+
+            Assert.Equal(failure.Message, _failures[^1]);
+            Assert.Equal(failure.Message, Assert.Single(Merge().Check(Now)).Origin);
+        }
+
+        // A new machine lacks the folder that a restored setting names.
+        _a.Failure = () => new DirectoryNotFoundException();
+        Update();
+        Assert.Same(_a, Assert.Single(_written));
+    }
+
+    [Fact]
+    public void Store_that_stops_answering_during_a_merge_does_not_end_the_restore()
+    {
+        _store.Files.BeginRestore(isTrial: false);
+        _store.Put("a", "1", 1);
+        _a.Failure = () =>
+        {
+            _store.IsAway = true;
+            return null;
+        };
+
+        Update();
+
+        Assert.Contains("does not answer any more", _failures[0]);
+        Assert.True(_store.Files.IsRestored);
+        Assert.Empty(_written);
+    }
+
+    [Fact]
+    public void Idle_server_ends_a_restore_and_commits_no_unchecked_edit_of_a_merged_setting()
+    {
+        var settled = new SettledSettings();
+        _store.Put("a", "1", 1);
+        Update(settled);
+        Update(settled);
+        _store.Files.BeginRestore(isTrial: false);
+        Update(settled);
+        Assert.False(_store.Files.IsRestored);
+
+        _store.Files.BeginRestore(isTrial: false);
+        _a.Edit("2");
+        _a.Check = "check";
+        Update();
+        Assert.Equal("1", _store.Find("a")?.Json);
+    }
+
+    [Fact]
+    public void Edit_gets_a_new_revision_when_the_store_went_back()
+    {
+        _store.Put("a", "1", 5);
+        Update();
+        _store.Put("a", "0", 2);
+        _a.Edit("3");
+
+        Update();
+
+        Assert.Equal(new SharedValue("a", "3", 6), _store.Find("a"));
+    }
+
     private SettingMerge Merge(bool isComplete = true) => new(new Layout(_folder.Path), _store, _ => [_a, _b]) { IsComplete = isComplete };
 
     private void Update(SettledSettings? settled = null) => Merge().Update(_written, _failures, onlyCommits: false, settled);
@@ -250,6 +329,8 @@ public sealed class SettingMergeTests : IDisposable
 
         public bool NamesMissingFile { get; set; }
 
+        public Func<Exception?>? Failure { get; set; }
+
         public override string? PendingCheck => Check;
 
         public void Edit(string json) => File.WriteAllText(FileName, json);
@@ -258,6 +339,11 @@ public sealed class SettingMergeTests : IDisposable
 
         public override JsonNode? Read()
         {
+            if (Failure?.Invoke() is { } failure)
+            {
+                throw failure;
+            }
+
             if (NamesMissingFile)
             {
                 throw new FileNotFoundException("ca.crt is missing");

@@ -1,6 +1,7 @@
 using Strongroom.Audit;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Clusters.Deleting;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Hsms;
@@ -115,6 +116,27 @@ public sealed class EndedAuditLogsTests : IAsyncDisposable
         {
             await membership.ForgetAsync(_machine.Cluster, hsm.Name, Cancel);
         }
+
+        Assert.Equal(1, await CountSourcesAsync());
+    }
+
+    [Fact]
+    public async Task Log_is_sent_when_a_cluster_in_a_shared_etcd_is_deleted()
+    {
+        var hsm = _machine.Add();
+        hsm.Stop();
+        AddRepository("store");
+        var store = $"etcd://127.0.0.1:2379/{MachineFolder.ClusterName}?ca=/ca&cert=/crt&key=/key";
+        File.WriteAllText(_machine.Layout.HsmSettings(hsm.Deployed.Id), $$"""{"store":"{{store}}"}""");
+        var audit = Directory.CreateDirectory(LocalLogs.AuditFolder(_machine.Layout, hsm.Deployed)).FullName;
+        using var log = new WrittenLog(hsm.Name);
+        log.Restart();
+        foreach (var name in (string[])[LogFiles.Certificates, LogFiles.NameOf(1, compressed: false)])
+        {
+            File.Copy(Path.Combine(log.Folder, name), Path.Combine(audit, name));
+        }
+
+        await new ClusterDeletion(_machine.Layout).RunAsync(_machine.Cluster, Cancel);
 
         Assert.Equal(1, await CountSourcesAsync());
     }
