@@ -1,10 +1,10 @@
 using System.Net;
-using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Manage.Tests.Deployment.Processes;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters;
@@ -44,6 +44,20 @@ public sealed class HsmAddressesTests : IDisposable
         Assert.Equal([First, Second], moved);
         Assert.Equal(["127.0.0.2", "127.0.0.1"], DeploymentFile.Read(Layout).Hsms.Select(hsm => hsm.Address));
         Assert.Matches("""(?s)"10\.0\.0\.9".*"127\.0\.0\.2".*"127\.0\.0\.1".*""", File.ReadAllText(ClientConfiguration.PathIn(Layout)));
+    }
+
+    [Theory]
+    [InlineData("{")]
+    [InlineData("[]")]
+    [InlineData("""{"clusters":1}""")]
+    public void Damaged_file_of_the_clients_is_kept_and_the_deployment_still_follows(string damaged)
+    {
+        File.WriteAllText(ClientConfiguration.PathIn(Layout), damaged);
+
+        var moved = new HsmAddresses(Layout).Follow(new Dictionary<string, string> { [First] = "127.0.0.5" });
+
+        Assert.Equal([First], moved);
+        Assert.Equal(damaged, File.ReadAllText(ClientConfiguration.PathIn(Layout)));
     }
 
     [Fact]
@@ -116,15 +130,42 @@ public sealed class HsmAddressesTests : IDisposable
         HsmSettings.WriteAddress(machine.Layout, stopped.Deployed.Id, IPAddress.Parse("127.0.0.6"));
         HsmSettings.WriteAddress(machine.Layout, moved.Deployed.Id, IPAddress.Parse("127.0.0.7"));
         using var stop = new CancellationTokenSource();
+        var log = new LoggedLines();
 
-        var following = new HsmAddresses(machine.Layout).RunAsync(NullLogger.Instance, stop.Token);
+        var following = new HsmAddresses(machine.Layout).RunAsync(log, stop.Token);
         await Waiting.UntilAsync(() => following.IsCompleted || Addresses() != "127.0.0.1 127.0.0.1");
         await stop.CancelAsync();
         await following;
 
         Assert.Equal("127.0.0.1 127.0.0.5", Addresses());
+        Assert.StartsWith($"{moved.Name} serves at 127.0.0.5 now", Assert.Single(log.Lines));
 
         string Addresses() => string.Join(' ', DeploymentFile.Read(machine.Layout).Hsms.Select(hsm => hsm.Address));
+    }
+
+    [Fact]
+    public async Task Loop_logs_a_damaged_deployment_file_and_survives_it()
+    {
+        await File.WriteAllTextAsync(Layout.DeploymentFile, "{", TestContext.Current.CancellationToken);
+        using var stop = new CancellationTokenSource();
+        var log = new LoggedLines();
+
+        var following = new HsmAddresses(Layout).RunAsync(log, stop.Token);
+        await stop.CancelAsync();
+        await following;
+
+        Assert.Contains(Layout.DeploymentFile, log.Lines.First());
+    }
+
+    [Fact]
+    public void Move_is_not_recorded_until_the_clients_have_it()
+    {
+        File.WriteAllText(ClientConfiguration.PathIn(Layout), "{");
+        var serving = new Dictionary<string, string> { [First] = "127.0.0.5" };
+
+        Assert.ThrowsAny<Exception>(() => new HsmAddresses(Layout).Follow(serving));
+
+        Assert.Equal("127.0.0.1", DeploymentFile.Read(Layout).Hsms[0].Address);
     }
 
     public void Dispose() => _folder.Dispose();
