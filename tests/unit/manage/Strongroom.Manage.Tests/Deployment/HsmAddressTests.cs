@@ -70,4 +70,49 @@ public sealed class HsmAddressTests
         Assert.Equal(isRefused, failure is RefusalException { Problem: Problem.AddressUnusable });
         Assert.Equal(isRefused, failure is not null);
     }
+
+    [Theory]
+    [InlineData("223.255.255.254")]
+    [InlineData("fd00::1")]
+    public void Check_accepts_the_highest_unicast_ranges_as_unicast(string address)
+    {
+        var taken = new HashSet<string> { address };
+
+        var refusal = Assert.Throws<RefusalException>(() => HsmAddress.Check(IPAddress.Parse(address), taken));
+
+        Assert.Equal($"{address} is the address of another HSM.", refusal.Message);
+    }
+
+    [Fact]
+    public void Choose_stays_in_its_range_of_loopback_addresses()
+    {
+        for (var i = 0; i < 2000; i++)
+        {
+            var address = HsmAddress.Choose(NoOthers, []);
+            Assert.True(address.GetAddressBytes() is [127, >= 16 and <= 250, _, >= 1 and <= 254], $"{address}");
+        }
+    }
+
+    [Fact]
+    public void Choose_is_refused_when_all_addresses_are_taken()
+    {
+        var all = new HashSet<string>(EqualityComparer<string>.Create((_, _) => true, _ => 0)) { "any" };
+
+        var refusal = Assert.Throws<RefusalException>(() => HsmAddress.Choose(all));
+
+        Assert.Equal((Problem.PortsTaken, "2223"), (refusal.Problem, refusal.Subject));
+        Assert.Contains("ports 2223 and 9223", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Choose_is_refused_when_a_program_has_one_of_the_ports_on_all_addresses()
+    {
+        using var other = new TcpListener(IPAddress.Any, 0);
+        other.Start();
+        var port = ((IPEndPoint)other.LocalEndpoint).Port;
+
+        var refusal = Assert.Throws<RefusalException>(() => HsmAddress.Choose(NoOthers, 0, port));
+
+        Assert.Equal(Problem.PortsTaken, refusal.Problem);
+    }
 }

@@ -40,4 +40,13 @@ public sealed class IdentifierTests
         Assert.Equal(isValid, Record.Exception(() => ClusterId.Parse($"{before}cluster-{name}")) is null);
         Assert.False(ResourceName.IsOf($"key-{name}", "hsm-"));
     }
+
+    [Fact]
+    public void New_names_differ_and_have_no_upper_case()
+    {
+        var names = Enumerable.Range(0, 100).Select(_ => ResourceName.Draw()).ToList();
+
+        Assert.Distinct(names);
+        Assert.All(names, name => Assert.Matches("^[2-7a-z]{11}$", name));
+    }
 }

@@ -27,6 +27,11 @@ public sealed class WantedDeploymentTests
     [InlineData("""{"host":[]}""")]
     [InlineData("""{"cluster":{}}""")]
     [InlineData("""{"regions":{"eu":{"store":"s"}}}""")]
+    [InlineData("""{"regions":{"eu":{"key":"k"}}}""")]
+    [InlineData("""{"cluster":{"hsms":[{}]}}""")]
+    [InlineData("""{"hosts":[{"zone":"b","reach":[]}]}""")]
+    [InlineData("""{"hosts":[{"address":"a","reach":[]}]}""")]
+    [InlineData("""{"hosts":[{"address":"a","zone":"b"}]}""")]
     public void Empty_misspelt_or_incomplete_description_is_refused(string description) => Assert.Throws<RefusalException>(() => Read(description));
 
     [Fact]

@@ -1,4 +1,7 @@
 using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
@@ -45,6 +48,9 @@ public sealed class OwnCertificateTests : EmptyDeployment
         Assert.Equal([true, false, true, true], written.Select(file => File.GetUnixFileMode(file) == PrivateFile.Everyone));
         Assert.False(files.HasRsaCertificate);
         Assert.True(files.HasInstalledCertificate && new EndpointCertificateFiles(files).AreOperatorsOwn);
+        using var alone = new EndpointCertificateFiles(files).Load();
+        using var withKey = new EndpointCertificateFiles(files).LoadWithKey();
+        Assert.Equal(("CN=server", true), (alone.Subject, withKey.HasPrivateKey));
 
         files.WriteIssued("CA", "key", "certificate");
 
@@ -62,6 +68,42 @@ public sealed class OwnCertificateTests : EmptyDeployment
         ServerInputs.CheckProxyCertificates(certificate, key, At("other/ca/ca.crt"));
         Refused("has no certificate", () => ServerInputs.CheckProxyCertificates(certificate, key, key));
         Refused("The proxy was not changed", () => ServerInputs.CheckProxyCertificates(certificate, At("other/ca/server.key"), null));
+    }
+
+    [Fact]
+    public void Certificate_is_installed_with_its_intermediate_ca()
+    {
+        using var root = new TestAuthority("root of the endpoint");
+        using var intermediate = new TestAuthority("intermediate of the endpoint", issuer: root);
+        using var leaf = intermediate.IssueServer(IPAddress.Parse("127.0.0.2"));
+        using var key = leaf.GetECDsaPrivateKey()!;
+        var chain = $"{leaf.ExportCertificatePem()}\n{intermediate.Pem}";
+        Put("own/ca/server.crt", chain);
+        Put("own/ca/server.key", key.ExportPkcs8PrivateKeyPem());
+        File.WriteAllBytes(At("own/ca/ca.crt"), Encoding.Unicode.GetBytes(root.Pem));
+
+        var own = Open(Served);
+
+        Assert.Equal((chain, root.Pem), (own.Chain, own.Authority));
+    }
+
+    [Fact]
+    public void Wildcard_name_needs_a_certificate_with_that_wildcard()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=wildcard", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddIpAddress(IPAddress.Parse("127.0.0.2"));
+        names.AddDnsName("*.kms.example.test");
+        request.CertificateExtensions.Add(names.Build());
+        using var leaf = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        var certificate = Put("own/ca/server.crt", leaf.ExportCertificatePem());
+        Put("own/ca/server.key", key.ExportPkcs8PrivateKeyPem());
+
+        Open(Served with { Names = "*.kms.example.test" }, authority: certificate);
+
+        var other = Served with { Names = "*.example.test" };
+        Refused("lacks the alternative name *.example.test", () => Open(other, authority: certificate));
     }
 
     private OwnCertificate Open(EndpointRecord endpoint, string key = "own/ca/server.key", string authority = "own/ca/ca.crt", int years = 0) =>

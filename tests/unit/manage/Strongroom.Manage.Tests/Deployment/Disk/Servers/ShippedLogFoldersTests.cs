@@ -21,5 +21,6 @@ public sealed class ShippedLogFoldersTests : EmptyDeployment
         }
 
         Assert.Equal((true, "b", "finished"), (folders.HasRepository, Names(logs), Names($"{logs}/b")));
+        Assert.InRange(folders.FreeBytes, 1, new DriveInfo(Layout.Root).TotalSize - 1);
     }
 }

@@ -65,4 +65,23 @@ public sealed class TrailCertificatesTests : EmptyDeployment
 
         Assert.Equal(("first", "first root"), (Text($"log/{HsmA}.crt"), Text("log/owner-root.crt")));
     }
+
+    [Fact]
+    public void Certificates_that_follow_the_root_in_a_log_are_neither_trusted_nor_copied()
+    {
+        using var root = new TestAuthority("root");
+        using var foreign = new TestAuthority("foreign");
+        using var hsm = new TestAuthority("hsm", issuer: root);
+        Deploy(First, Second);
+        Put($"hsms/{HsmB}/owner-hardware.crt", hsm.Pem);
+        var certificates = new TrailCertificates(Layout, [Second]);
+        certificates.AddTo(Directory.CreateDirectory(At("log")).FullName, Second);
+        Assert.Equal($"{HsmB}.crt", Names("log"));
+        Put("other-logs/trail-a/owner-root.crt", root.Pem + foreign.Pem);
+
+        certificates.AddTo(At("log"), Second);
+
+        Assert.Equal(root.Pem, Text("log/owner-root.crt"));
+        Assert.Equal(["CN=hsm", "CN=root"], certificates.ReadTrusted().Select(one => one.Subject));
+    }
 }

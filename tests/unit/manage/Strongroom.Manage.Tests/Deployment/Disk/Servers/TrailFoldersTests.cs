@@ -16,6 +16,8 @@ public sealed class TrailFoldersTests : EmptyDeployment
         folders.Link();
 
         Assert.Equal(At("trail"), Assert.Single(folders.ListLogs()));
+        Assert.Null(new FileInfo(At("trail")).LinkTarget);
+        Assert.Equal(At("trail"), folders.Prepare());
         Assert.Equal(("calls", "calls"), (Text("trail/part"), Text("kms/trail/part")));
     }
 
@@ -28,6 +30,7 @@ public sealed class TrailFoldersTests : EmptyDeployment
 
         new TrailFolders(Layout).Prepare();
 
+        Assert.Equal("kms/trail", new FileInfo(At("trail")).LinkTarget);
         Assert.Equal(("calls", "calls"), (Text("trail/part"), Text("kms/trail/part")));
     }
 
@@ -57,5 +60,19 @@ public sealed class TrailFoldersTests : EmptyDeployment
         new TrailFolders(Layout).Link();
 
         Assert.Equal(isLinked ? "../trail" : null, new FileInfo(At("kms/trail")).LinkTarget);
+    }
+
+    [Fact]
+    public void New_deployment_keeps_its_log_in_the_present_folder_for_400_days()
+    {
+        var folders = new TrailFolders(Layout);
+        Assert.False(folders.HasDeployment);
+
+        Deploy();
+
+        Assert.True(folders.HasDeployment);
+        Assert.Equal((At("trail"), At("trail")), (folders.Own, folders.Prepare()));
+        Assert.Null(new FileInfo(At("trail")).LinkTarget);
+        Assert.Equal(TimeSpan.FromDays(400), folders.Retention);
     }
 }

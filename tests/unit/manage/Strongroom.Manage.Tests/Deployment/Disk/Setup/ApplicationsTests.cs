@@ -1,5 +1,6 @@
 using System.Text;
 using Strongroom.Deployment.Clients.Bundles;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Setup;
@@ -67,5 +68,23 @@ public sealed class ApplicationsTests : EmptyDeployment
         applications.WriteBundle("web", new Bundle(1, ClusterA, new string('a', 64), authority.Pem, ["127.0.0.2:2223"]));
 
         Assert.Equal(secret, Bundle.Read(applications.BundleOf("web")).SecretAccessKey);
+    }
+
+    [Fact]
+    public void Application_sources_the_settings_of_clients_when_the_path_has_a_space() =>
+        Assert.Equal(". '/srv/my keys/client/env'", Applications.SourceLine(new Layout("/srv/my keys")));
+
+    [Fact]
+    public void Password_is_new_and_private_until_its_files_are_deleted()
+    {
+        var applications = new Applications(Layout);
+        var first = applications.NewPassword("web");
+
+        Assert.NotEqual(first, applications.NewPassword("web"));
+        Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(At("customer/web.env")));
+
+        applications.DeleteFiles("web");
+
+        Assert.Empty(Names("customer"));
     }
 }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Setup;
@@ -14,5 +15,19 @@ public sealed class AuthorityKeyFileTests : EmptyDeployment
         new AuthorityKeyFile(At("link")).Replace("new");
 
         Assert.Equal(("new", "key", UnixFileMode.UserRead), (Text("vault/key"), Names("vault"), File.GetUnixFileMode(At("vault/key"))));
+    }
+
+    [Fact]
+    public void EncryptAgain_needs_an_encrypted_key_and_one_form_of_its_passphrase()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        byte[][] forms = ["other"u8.ToArray(), "present"u8.ToArray()];
+        var next = "next"u8.ToArray();
+        var file = new AuthorityKeyFile(Put("key", key.ExportPkcs8PrivateKeyPem()));
+        Refused("Neither the present nor the new passphrase opens", () => file.EncryptAgain(forms, next));
+        var protection = new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 1000);
+        Put("key", key.ExportEncryptedPkcs8PrivateKeyPem("present"u8, protection));
+
+        Assert.StartsWith("-----BEGIN ENCRYPTED", file.EncryptAgain(forms, next), StringComparison.Ordinal);
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Setup.Pods;
 
@@ -99,5 +100,37 @@ public sealed class CeremonyFolderTests : EmptyDeployment
         Assert.Equal(new byte[] { 1, 2 }, folder.ReadStored("one"));
         Assert.Empty(folder.ReadStored("two"));
         Assert.Null(folder.WriteUnsealing(withPassphrase: true, threshold: 0));
+    }
+
+    [Fact]
+    public void Begin_overwrites_the_key_before_it_deletes_the_file()
+    {
+        using var key = File.OpenHandle(Put("pod/.run/key", "key"), share: FileShare.ReadWrite | FileShare.Delete);
+        var left = new byte[3];
+
+        new CeremonyFolder(At("pod")).Begin();
+
+        Assert.Equal(3, RandomAccess.Read(key, left, 0));
+        Assert.Equal(new byte[3], left);
+    }
+
+    [Fact]
+    public void Unsealing_takes_the_first_shares_and_stays_in_a_private_folder_of_the_pod()
+    {
+        var folder = new CeremonyFolder(At("pod"));
+        foreach (var number in "3615247")
+        {
+            Put($"pod/vault/shares/share-{number}.txt", $"{number}\n");
+        }
+
+        Put("pod/vault/shares/notes.txt", "not a share\n");
+        Put("pod/vault/old/share-0.txt", "of another set\n");
+
+        Assert.Equal(At("pod/.run/local/unseal"), folder.WriteUnsealing(withPassphrase: false, threshold: 4));
+
+        Assert.Equal("1\n2\n3\n4\n", Text("pod/.run/local/unseal"));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("pod/.run/local")));
+        Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(At("pod/.run/local/unseal")));
+        Assert.True(folder.Has(CeremonyFolder.Shares));
     }
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Setup;
@@ -58,6 +59,8 @@ public sealed class CeremonyRootsTests : EmptyDeployment
         Assert.Contains("owner root", early.Issuer);
         Assert.Contains("manufacturer root", late.Issuer);
         Refused("has expired", () => Roots.Certify(request, [], Now.AddYears(20)));
+        var advice = $"`strongroom ceremony renew --ceremony {ShellWord.Quote(Layout.Ceremony)}`";
+        Refused(advice, () => Roots.Certify(request, [], Now.AddYears(20)));
         Refused("is not valid", () => Roots.Certify("none", [], Now));
         Refused("not on P-256 or P-384", () => Roots.Certify(Applicant.SigningRequestOn(ECCurve.NamedCurves.nistP521), [], Now));
     }
@@ -78,6 +81,12 @@ public sealed class CeremonyRootsTests : EmptyDeployment
         using var renewed = X509Certificate2.CreateFromPem(Text($"hsms/{HsmA}/owner-hardware.crt"));
         Assert.Equal((before.Subject, before.GetPublicKeyString()), (renewed.Subject, renewed.GetPublicKeyString()));
         Assert.Equal((root.Subject, root.NotBefore), (renewed.Issuer, renewed.NotBefore));
+        Assert.NotEqual(before.SerialNumber, renewed.SerialNumber);
+        Assert.Equal(Now.AddMinutes(-5).UtcDateTime, root.NotBefore.ToUniversalTime());
+        using var rootKey = root.GetECDsaPublicKey()!;
+        Assert.Equal(384, rootKey.KeySize);
+        var usage = root.Extensions.OfType<X509KeyUsageExtension>().Single();
+        Assert.Equal(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, usage.KeyUsages);
         Assert.Contains("O=Example", root.Subject, StringComparison.Ordinal);
         Assert.Equal(((true, true, 1), (true, true, 0)), (Constraints(root), Constraints(renewed)));
         Assert.Equal(Text("ceremony/manufacturer-root.crt"), Text($"hsms/{HsmA}/manufacturer-root.crt"));
@@ -95,6 +104,8 @@ public sealed class CeremonyRootsTests : EmptyDeployment
 
     [Theory]
     [InlineData("owner-root.crt")]
+    [InlineData("owner-root.key")]
+    [InlineData("manufacturer-root.crt")]
     [InlineData("manufacturer-root.key")]
     public void Any_single_file_is_protected_but_is_not_enough(string name)
     {
@@ -159,5 +170,68 @@ public sealed class CeremonyRootsTests : EmptyDeployment
 
         Assert.Equal(new byte[5], wrong);
         Assert.Equal("right"u8.ToArray(), Roots.ReadPassphrase(() => [right]));
+    }
+
+    [Fact]
+    public void Create_can_be_repeated_when_it_has_failed_halfway()
+    {
+        var obstacle = Directory.CreateDirectory(At("ceremony/manufacturer-root.crt"));
+        Assert.NotNull(Record.Exception(() => Roots.Create("Example", [], Now)));
+        obstacle.Delete();
+        Assert.True(Has("ceremony/owner-root.key"));
+        Refused("There is no owner", () => Roots.Check([]));
+
+        Roots.Create("Example", [], Now);
+
+        Assert.True(Roots.Exist);
+    }
+
+    [Fact]
+    public void Create_makes_a_private_folder_and_refusals_name_their_problem()
+    {
+        var roots = new CeremonyRoots(At("medium"));
+        Assert.False(roots.Exist);
+        var missing = Assert.Throws<RefusalException>(() => roots.Check([]));
+        Assert.Equal((Problem.NoRoots, At("medium")), (missing.Problem, missing.Subject));
+
+        roots.Create("Example", [], Now);
+
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("medium")));
+        var existing = Assert.Throws<RefusalException>(() => roots.Create("Example", [], Now));
+        Assert.Equal(Problem.RootExists, existing.Problem);
+        File.Delete(At("medium/manufacturer-root.crt"));
+        Assert.False(roots.Exist);
+        Refused("There is no manufacturer", () => roots.Check([]));
+    }
+
+    [Fact]
+    public void Encrypted_roots_certify_and_renew_with_the_right_form_of_their_passphrase()
+    {
+        Roots.Create("Example", [], Now);
+        var protection = new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 1000);
+        foreach (var file in Directory.GetFiles(Layout.Ceremony, "*.key"))
+        {
+            using var key = ECDsa.Create();
+            key.ImportFromPem(Text(file));
+            Put(file, key.ExportEncryptedPkcs8PrivateKeyPem("right"u8, protection));
+        }
+
+        var passphrase = Roots.ReadPassphrase(() => ["first"u8.ToArray(), "right"u8.ToArray(), "last"u8.ToArray()]);
+        var first = Roots.Certify(Applicant.SigningRequestOn(ECCurve.NamedCurves.nistP256), passphrase, Now);
+        Roots.RenewIfShort(passphrase, Now.AddYears(15));
+        var renewed = Roots.CertifyAgain(first.Owner, passphrase, Now.AddYears(15));
+
+        using var identity = X509Certificate2.CreateFromPem(renewed.Manufacturer);
+        Assert.Equal(Now.AddYears(25).UtcDateTime, identity.NotAfter.ToUniversalTime());
+    }
+
+    [Fact]
+    public void Id_is_unknown_when_the_certificate_is_damaged_or_unreadable()
+    {
+        Put("damaged/owner-root.crt", "damaged");
+        Directory.CreateDirectory(At("unreadable/owner-root.crt"));
+
+        Assert.Null(IdentityCaId.OfFolder(At("damaged")));
+        Assert.Null(IdentityCaId.OfFolder(At("unreadable")));
     }
 }

@@ -51,4 +51,18 @@ public sealed class CustomerFolderTests : EmptyDeployment
 
         Assert.Equal("new", Text("customer/owner-root.crt"));
     }
+
+    [Fact]
+    public void Files_have_their_documented_names_and_everyone_can_read_the_request()
+    {
+        Put("ceremony/manufacturer-root.crt", "root");
+
+        Folder.WriteRequest("request");
+        Folder.WritePassword("alice", "secret");
+        Folder.CopyRootCertificate("manufacturer");
+
+        Assert.Equal("alice.password cluster.csr manufacturer-root.crt", Names("customer"));
+        Assert.Equal("request", Text("customer/cluster.csr"));
+        Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(At("customer/cluster.csr")));
+    }
 }

@@ -1,5 +1,8 @@
 using System.Diagnostics;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Setup;
 
@@ -105,5 +108,67 @@ public sealed class DevelopmentFolderTests : EmptyDeployment
         await shell.WaitForExitAsync(Cancel);
 
         Assert.True(Has(folder));
+    }
+
+    [Fact]
+    public void Restart_keeps_the_stored_values_and_only_a_reset_replaces_a_damaged_record()
+    {
+        var layout = new Layout(At("dev"));
+        DevelopmentFolder.Open(layout.Root, reset: false, values => values).Dispose();
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(layout.Root));
+        var ahead = TimeSpan.FromDays(2);
+        var stored = DevelopmentRecord.Default with { IsComplete = true, Label = "own", ClockAhead = ahead };
+        stored.Write(layout);
+
+        using (DevelopmentFolder.Open(layout.Root, reset: false, kept => kept with { SetsOnlyOwnEndpoints = true }))
+        {
+            Assert.Equal(stored with { SetsOnlyOwnEndpoints = true }, DevelopmentRecord.Read(layout));
+            Assert.False(Has("dev/development.temporary"));
+        }
+
+        Put("dev/development.json", "{");
+        Refused("can't be read", () => DevelopmentFolder.Open(layout.Root, reset: false, values => values));
+        DevelopmentFolder.Open(layout.Root, reset: true, values => values).Dispose();
+        Assert.Equal(DevelopmentRecord.Default, DevelopmentRecord.Read(layout));
+    }
+
+    [Theory]
+    [InlineData(".development.json.new", true)]
+    [InlineData("env", false)]
+    public void First_start_accepts_only_its_own_drafts_beside_the_lock(string name, bool isAccepted)
+    {
+        Put("dev/development.lock");
+        Put($"dev/{name}");
+
+        var failure = Record.Exception(() => DevelopmentFolder.Open(At("dev"), reset: false, kept => kept).Dispose());
+
+        Assert.Equal((isAccepted, !isAccepted), (failure is null, failure is RefusalException));
+        Assert.True(Has($"dev/{name}"));
+    }
+
+    [Fact]
+    public void Reset_is_refused_when_one_cluster_is_not_for_development()
+    {
+        (DevelopmentRecord.Default with { IsComplete = true }).Write(Layout);
+        var own = new DeployedCluster(DevelopmentMode.NewClusterId(Layout), "NON_FIPS", Now);
+        DeploymentFile.Change(Layout, record => record with { Clusters = [own] });
+        DevelopmentFolder.Open(Layout.Root, reset: false, values => values).Dispose();
+
+        DeploymentFile.Change(Layout, record => record with { Clusters = [own, Deployed] });
+
+        Refused("did not create", () => DevelopmentFolder.Open(Layout.Root, reset: true, values => values));
+    }
+
+    [Fact]
+    public void DeleteAbandoned_keeps_folders_with_another_name_or_without_a_lock()
+    {
+        DevelopmentFolder.DeleteAbandoned(At("tmp"));
+        Put("tmp/copy/development.lock");
+        Put("tmp/copy/development.temporary");
+        Put("tmp/strongroom-dev-damaged/development.temporary");
+
+        DevelopmentFolder.DeleteAbandoned(At("tmp"));
+
+        Assert.Equal("copy strongroom-dev-damaged", Names("tmp"));
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Setup;
@@ -10,6 +11,7 @@ public sealed class DevelopmentRecordTests : EmptyDeployment
     [InlineData("u:", 3, 1, false)]
     [InlineData("u:", 33, 1, false)]
     [InlineData(":", 4, 1, false)]
+    [InlineData("", 4, 1, false)]
     [InlineData("u:", 4, 33, false)]
     public void Pin_and_label_must_be_within_their_limits(string user, int password, int label, bool isValid)
     {
@@ -73,5 +75,24 @@ public sealed class DevelopmentRecordTests : EmptyDeployment
 
         Assert.Equal(fault is null, found is null);
         Assert.StartsWith(fault ?? "", found ?? "", StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("account")]
+    [InlineData("region")]
+    [InlineData("pin")]
+    [InlineData("is_complete")]
+    public void Read_refuses_a_file_that_lacks_a_member(string member)
+    {
+        var file = JsonNode.Parse("""{"format":1,"account":"000000000000","region":"us-east-1"}""")!.AsObject();
+        file["pin"] = "crypto_user:password";
+        file["is_complete"] = false;
+        Put("development.json", file.ToJsonString());
+        Assert.Equal(DevelopmentRecord.Default, DevelopmentRecord.Read(Layout));
+
+        file.Remove(member);
+        Put("development.json", file.ToJsonString());
+
+        Refused("can't be read", () => DevelopmentRecord.Read(Layout));
     }
 }

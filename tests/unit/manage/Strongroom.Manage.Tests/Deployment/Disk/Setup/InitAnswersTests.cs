@@ -101,6 +101,8 @@ public sealed class InitAnswersTests : EmptyDeployment
 
         Assert.Equal(files, new[] { read.Etcd!.Ca, read.Etcd.Certificate, read.Etcd.Key });
         Assert.Equal((2, "us-east-1"), (read.Approvals, read.S3Region));
+        Assert.Equal("127.0.0.2:2379", Assert.Single(read.Etcd.Endpoints));
+        Assert.Null(read.Ceremony ?? read.Ca ?? read.FipsModule ?? read.Backups);
         Refused("has no answers", () => InitAnswers.Read(Put("answers.json", "null")));
     }
 
@@ -111,6 +113,29 @@ public sealed class InitAnswersTests : EmptyDeployment
         Put("env");
 
         new Journal(Layout).Change("init", "", _ => new("init", "", [], "first"));
+
+        Assert.Empty(InitAnswers.FindCreatedUsers(Layout));
+    }
+
+    [Theory]
+    [InlineData("""{"password_files":null}""")]
+    [InlineData("""{"s3_region":null}""")]
+    [InlineData("""{"etcd":{"endpoints":["127.0.0.2:2379"]}}""")]
+    public void Read_refuses_a_null_or_incomplete_answer(string text) =>
+        Refused("answers.json, ", () => InitAnswers.Read(Put("answers.json", text)));
+
+    [Fact]
+    public void Read_resolves_paths_when_the_path_of_the_file_is_relative()
+    {
+        var file = Path.GetRelativePath(Environment.CurrentDirectory, Put("answers.json", """{"ceremony":"roots"}"""));
+
+        Assert.Equal(At("roots"), InitAnswers.Read(file).Ceremony);
+    }
+
+    [Fact]
+    public void No_users_count_as_created_when_init_has_not_set_up_the_deployment()
+    {
+        Put("env");
 
         Assert.Empty(InitAnswers.FindCreatedUsers(Layout));
     }

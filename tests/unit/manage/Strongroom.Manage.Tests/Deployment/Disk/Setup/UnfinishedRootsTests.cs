@@ -27,4 +27,23 @@ public sealed class UnfinishedRootsTests : EmptyDeployment
 
         Assert.Equal(left, Names("ceremony"));
     }
+
+    [Fact]
+    public void Lock_neither_sets_nor_removes_the_mark()
+    {
+        using (UnfinishedRoots.Lock(Layout.Ceremony))
+        {
+            Assert.False(UnfinishedRoots.AreIn(Layout.Ceremony));
+            Refused("Another command is creating", () => UnfinishedRoots.Begin(Layout.Ceremony, []));
+        }
+
+        Put("ceremony/unfinished-roots", "incomplete");
+        UnfinishedRoots.Lock(Layout.Ceremony).Dispose();
+
+        Assert.True(UnfinishedRoots.AreIn(Layout.Ceremony));
+    }
+
+    [Fact]
+    public void Missing_folder_is_not_reported_as_another_command() =>
+        Assert.Throws<DirectoryNotFoundException>(() => UnfinishedRoots.Lock(At("missing")));
 }
