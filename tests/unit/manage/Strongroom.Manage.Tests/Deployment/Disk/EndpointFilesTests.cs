@@ -1,3 +1,4 @@
+using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
@@ -76,5 +77,65 @@ public sealed class EndpointFilesTests
 
         File.WriteAllText(folder[$"customer/customerCA.{second}"], second);
         Assert.Equal("crt\nkey\n", files.ReadCustomerAuthority());
+    }
+
+    [Theory]
+    [InlineData(true, true, RecordHome.SharedKms)]
+    [InlineData(true, false, RecordHome.File)]
+    [InlineData(false, true, RecordHome.File)]
+    public void Missing_records_are_lost_only_with_an_endpoint_and_a_kms(bool served, bool hasKms, RecordHome home)
+    {
+        using var folder = new TemporaryDirectory();
+        var files = new EndpointFiles(new Layout(folder.Path));
+        files.CreateFolder();
+        Directory.CreateDirectory(folder["kms"]);
+        File.WriteAllText(served ? files.RecordFile : folder["other"], "{}");
+        File.WriteAllText(folder[hasKms ? "kms/kms.json" : "other"], "{}");
+
+        Assert.Equal(home, files.Records.Local.Home);
+    }
+
+    [Fact]
+    public void Service_listens_on_its_own_port_at_the_address_of_the_endpoint()
+    {
+        using var folder = new TemporaryDirectory();
+        var files = new EndpointFiles(new Layout(folder.Path));
+        var settings = new ServiceSettings(ServiceSettings.Kmip, "machine", 5697);
+        files.Records.Update(local => local with { Committed = local.Committed.With(ServiceSettings.Kind, settings) });
+        Assert.Null(files.AddressOf(ServiceSettings.Kmip));
+
+        files.Write(new EndpointRecord(1, "127.0.0.2", 2226, "xx-central-1", PlainHttp: false));
+
+        Assert.Equal("127.0.0.2:5697", $"{files.AddressOf(ServiceSettings.Kmip)}");
+        Assert.Null(files.AddressOf(ServiceSettings.Vault));
+    }
+
+    [Fact]
+    public void Refusal_for_a_missing_or_damaged_endpoint_names_the_next_step()
+    {
+        using var folder = new TemporaryDirectory();
+        var layout = new Layout(folder.Path);
+        var files = new EndpointFiles(layout);
+        files.CreateFolder();
+        File.WriteAllText(files.RecordFile, "{");
+
+        var damaged = Assert.Throws<RefusalException>(() => files.Read());
+
+        Assert.StartsWith($"{files.RecordFile} can't be read", damaged.Message, StringComparison.Ordinal);
+        Assert.StartsWith("Put back a copy. Or delete the file", damaged.Remedy, StringComparison.Ordinal);
+        Assert.Equal($"strongroom endpoint enable --dir {layout.Root}", EndpointFiles.Missing(layout).Remedy);
+    }
+
+    [Fact]
+    public void Folder_is_private_and_has_one_writer()
+    {
+        using var folder = new TemporaryDirectory();
+        var files = new EndpointFiles(new Layout(folder.Path));
+        files.CreateFolder();
+
+        using var held = files.TakeLock();
+
+        Assert.Throws<IOException>(() => File.ReadAllText(folder["endpoint/endpoint.lock"]));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(files.Folder));
     }
 }

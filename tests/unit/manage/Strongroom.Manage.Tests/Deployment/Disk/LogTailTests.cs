@@ -76,4 +76,27 @@ public sealed class LogTailTests
 
         Assert.Equal([line, "last"], LogTail.Read(folder["log"], 2));
     }
+
+    [Fact]
+    public async Task Following_reads_all_of_a_new_file_before_it_starts_at_the_beginning_of_the_next()
+    {
+        using var folder = new TemporaryDirectory();
+        using var stop = new CancellationTokenSource();
+        var clock = new TestClock();
+        var newest = folder["a"];
+        List<int> lengths = [];
+        var following = LogTail.FollowAsync(() => newest, line => lengths.Add(line.Length), clock, stop.Token);
+        var pause = await clock.NextWaitAsync();
+
+        // The first file needs two reads, and the second one is longer than the position in the first.
+        await File.WriteAllTextAsync(newest, new string('a', 70_000) + "\n", stop.Token);
+        newest = folder["b"];
+        await File.WriteAllTextAsync(newest, new string('b', 80_000) + "\n", stop.Token);
+        clock.Advance(pause);
+        await clock.NextWaitAsync();
+        await stop.CancelAsync();
+        await following;
+
+        Assert.Equal([70_000, 80_000], lengths);
+    }
 }

@@ -77,5 +77,56 @@ public sealed class PidFileTests : IDisposable
         }
     }
 
+    [Fact]
+    public void Process_that_only_asks_creates_no_lock_and_is_not_taken_for_a_supervisor()
+    {
+        Assert.Null(PidFile.Holder(Layout));
+        Assert.Empty(Directory.GetFiles(_folder.Path));
+        File.WriteAllText(Layout.PidFile, "1\n");
+        File.WriteAllText(_folder["supervisor.lock"], "");
+
+        using var asking = File.OpenRead(_folder["supervisor.lock"]);
+
+        Assert.Null(PidFile.Holder(Layout));
+    }
+
+    [Fact]
+    public void Holder_is_unknown_while_the_pid_file_is_missing_or_damaged()
+    {
+        using var held = PidFile.TryTake(Layout, TimeProvider.System);
+        Assert.Equal(PrivateFile.Everyone, File.GetUnixFileMode(Layout.PidFile));
+
+        File.WriteAllText(Layout.PidFile, "-1\n");
+        Assert.Null(PidFile.Holder(Layout));
+
+        File.Delete(Layout.PidFile);
+        Assert.Null(PidFile.Holder(Layout));
+    }
+
+    [Fact]
+    public void Ending_supervisor_keeps_the_pid_file_of_another_one()
+    {
+        var other = Environment.ProcessId + 1;
+        using (var held = PidFile.TryTake(Layout, TimeProvider.System))
+        {
+            File.WriteAllText(Layout.PidFile, $"{other}\n");
+            Assert.False(held!.IsInPlace());
+        }
+
+        Assert.True(File.Exists(Layout.PidFile));
+    }
+
+    [Fact]
+    public void Second_supervisor_tries_for_a_second_although_the_first_listens()
+    {
+        using var first = PidFile.TryTake(Layout, TimeProvider.System);
+        var clock = new TestClock { AutoAdvanceAmount = TimeSpan.FromMilliseconds(250) };
+
+        using var second = PidFile.TryTake(Layout, clock, () => true);
+
+        Assert.Null(second);
+        Assert.InRange((clock.Now - clock.Start).TotalSeconds, 1.25, 3);
+    }
+
     public void Dispose() => _folder.Dispose();
 }

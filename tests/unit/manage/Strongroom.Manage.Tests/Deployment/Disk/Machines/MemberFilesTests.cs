@@ -1,5 +1,7 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Machines;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Machines;
@@ -15,6 +17,7 @@ public sealed class MemberFilesTests : EmptyDeployment
     {
         Put($"{Member.DataOf("old")}/member/wal/0.wal");
         Put($"{Member.DataOf("new")}/member/wal/0.tmp");
+        var export = Put($"{Member.Folder}/recovered/store.db");
         Assert.Equal((true, false), (Member.CanStart("old"), Member.CanStart("new")));
         Member.NoteLearner(true);
         Assert.True(Member.CanStart("new"));
@@ -25,6 +28,7 @@ public sealed class MemberFilesTests : EmptyDeployment
         Assert.Equal(Member.DataOf("new"), Assert.Single(Member.ListData()));
         Member.DeleteData(except: null);
         Assert.Empty(Member.ListData());
+        Assert.True(Has(export));
     }
 
     [Theory]
@@ -54,6 +58,9 @@ public sealed class MemberFilesTests : EmptyDeployment
         next.Create(new("one", "127.0.0.2", "store"), IPAddress.Parse("127.0.0.3"));
         Assert.Equal(("127.0.0.2", "127.0.0.3"), next.Addresses!.Value);
         Assert.False(next.IsInUse);
+        var approved = next.Certificate;
+        Assert.DoesNotContain("PRIVATE KEY", approved, StringComparison.Ordinal);
+        Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(At($"{Member.Folder}/next-identity")));
         next.BeginUse();
         Assert.True(next.IsInUse);
 
@@ -63,6 +70,9 @@ public sealed class MemberFilesTests : EmptyDeployment
         using var identity = Member.LoadIdentity();
         Assert.True(identity.MatchesHostname("127.0.0.2") && identity.MatchesHostname("127.0.0.3"));
         Assert.False(next.IsInUse || next.Addresses.HasValue);
+        Assert.Equal(approved, Member.ReadCertificate());
+        Assert.Equal("one", identity.GetNameInfo(X509NameType.SimpleName, forIssuer: false));
+        Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(Member.Key));
     }
 
     [Fact]
@@ -95,5 +105,45 @@ public sealed class MemberFilesTests : EmptyDeployment
         Member.AppendToLog("two");
 
         Assert.Equal("one\ntwo\n", Text(Member.Log));
+    }
+
+    [Fact]
+    public void Machines_with_the_same_name_get_different_subjects_and_private_folders()
+    {
+        var other = new MemberFiles(Layout, new DeployedCluster(ClusterB, "FIPS", Now).Id);
+
+        other.CreateIdentity("one", IPAddress.Parse("127.0.0.2"));
+
+        using var first = Member.LoadIdentity();
+        using var second = other.LoadIdentity();
+        Assert.NotEqual(first.Subject, second.Subject);
+        Assert.Equal(File.ReadAllBytes(other.Key), other.ReadKey());
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(other.Folder));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At($"clusters/{ClusterB}")));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("store 3.5.1")]
+    [InlineData("store unknown ran")]
+    public void Damaged_version_counts_as_missing(string text)
+    {
+        Put($"{Member.Folder}/etcd.version", text);
+
+        Assert.Null(Member.ReadVersion());
+    }
+
+    // A new file would lack the ACL that lets etcd's user read it.
+    [Fact]
+    public void Trust_does_not_replace_an_unchanged_file()
+    {
+        Member.Trust("others");
+        File.SetLastWriteTimeUtc(Member.Trusted, Now.UtcDateTime);
+
+        Member.Trust("others");
+        Member.NoteLoaded("others");
+
+        Assert.Equal(Now.UtcDateTime, File.GetLastWriteTimeUtc(Member.Trusted));
+        Assert.Equal(("others", true), (Member.ReadTrusted(), Member.IsTrustLoaded));
     }
 }

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Machines.Etcd.Pods;
 
@@ -14,11 +15,22 @@ public sealed class MemberVolumeTests : EmptyDeployment
         volume.NoteFounder(true);
         volume.NoteFounder(isNew);
         volume.WriteConfiguration("peers", isNew);
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("data")));
+        Put("data/member/wal/0.tmp");
         Assert.Equal(isNew ? MemberPodState.Founder : MemberPodState.Empty, volume.ReadState());
         Assert.Equal($"name: one\ndata-dir: {At("data")}\ninitial-cluster: peers\ninitial-cluster-state: {state}\n", Text("data/member/etcd.yaml"));
 
         Put("data/member/wal/0.wal");
 
         Assert.Equal(MemberPodState.Started, volume.ReadState());
+    }
+
+    [Fact]
+    public void Unreadable_volume_does_not_count_as_empty()
+    {
+        Directory.CreateDirectory(At("data/member"));
+        File.CreateSymbolicLink(At("data/member/wal"), "wal");
+
+        Assert.ThrowsAny<IOException>(() => new MemberVolume(At("data"), "").ReadState());
     }
 }

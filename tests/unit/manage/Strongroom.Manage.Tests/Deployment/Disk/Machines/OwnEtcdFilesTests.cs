@@ -32,6 +32,9 @@ public sealed class OwnEtcdFilesTests : EmptyDeployment
         Assert.Equal((Now.AddMinutes(-5).UtcDateTime, Now.AddYears(10).UtcDateTime), (second.NotBefore.ToUniversalTime(), second.NotAfter.ToUniversalTime()));
         Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(access.Key));
         Assert.Equal(4, files.ListCertificates().Length);
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(files.Folder));
+        Assert.Equal(At($"clusters/{ClusterA}/etcd/two"), files.DataOf("two"));
+        Assert.Equal(At($"clusters/{ClusterA}/etcd/two.log"), files.LogOf("two"));
         var authorityUsages = authority.Extensions.OfType<X509KeyUsageExtension>().Single().KeyUsages;
         Assert.Equal(X509KeyUsageFlags.KeyCertSign, authorityUsages);
         Assert.NotEqual(client.SerialNumber, second.SerialNumber);

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Machines;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Machines;
@@ -9,6 +10,7 @@ public sealed class SideBackupFilesTests : EmptyDeployment
     {
         var files = new SideBackupFiles(Layout);
         files.CreateFolder();
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Layout.Backups));
         Put("backups/own.backup");
 
         files.WriteDifferences("own.backup", "list");

@@ -48,6 +48,7 @@ public sealed class ChildLogTests : EmptyDeployment
     public void Rotate_replaces_the_earlier_copy_and_empties_a_full_log()
     {
         Put("log.1", "earlier");
+        Put("log.1.new", "of a killed process");
         using (var file = File.Create(At("log")))
         {
             file.SetLength(16 << 20);
@@ -56,5 +57,18 @@ public sealed class ChildLogTests : EmptyDeployment
         new ChildLog(At("log")).Rotate();
 
         Assert.Equal((0L, 16L << 20), (new FileInfo(At("log")).Length, new FileInfo(At("log.1")).Length));
+    }
+
+    [Fact]
+    public void LastLine_reads_only_the_end_of_a_long_log()
+    {
+        var log = new ChildLog(At("log"));
+        log.Begin();
+        Put("log", "early\n" + new string(' ', 64 * 1024) + "\n");
+        Assert.Equal("", log.LastLine());
+
+        File.AppendAllText(At("log"), "failed\n\n");
+
+        Assert.Equal("failed", log.LastLine());
     }
 }

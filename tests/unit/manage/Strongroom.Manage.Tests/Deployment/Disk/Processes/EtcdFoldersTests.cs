@@ -30,6 +30,7 @@ public sealed class EtcdFoldersTests : EmptyDeployment
         new EtcdFolders(new Layout(At("removed")), Guest.Id).ShareSockets();
 
         Assert.False(Has("removed"));
+        Assert.Null(EtcdFolders.FindObstacle(new Layout(At("removed"))));
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Processes;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Processes;
@@ -14,6 +15,12 @@ public sealed class ProcFilesTests
         Assert.Equal(File.ReadAllText("/proc/self/cmdline"), ProcFiles.ReadCommandLine(own));
         Assert.Equal(File.ReadAllText("/proc/self/stat").Split(')')[^1].Split(' ')[20], ProcFiles.ReadStart(own));
         Assert.False(ProcFiles.IsProgramGone(own));
+        Assert.Equal(File.ReadAllLines("/proc/self/cgroup"), ProcFiles.ReadOwnControlGroups());
+        Assert.Equal(ProcFiles.ReadOwnControlGroups(), ProcFiles.ReadControlGroups(own).SkipLast(1));
+
+        // Only the number is compared, so that a failure prints no secrets.
+        var variables = (IfPresent.ReadTextIfReadable("/proc/self/environ") ?? "").Count(letter => letter == '\0');
+        Assert.Equal(variables, ProcFiles.ReadEnvironment(own).Length - 1);
     }
 
     [Fact]

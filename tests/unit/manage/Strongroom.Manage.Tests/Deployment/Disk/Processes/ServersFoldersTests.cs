@@ -1,3 +1,5 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Processes;
@@ -23,6 +25,8 @@ public sealed class ServersFoldersTests : EmptyDeployment
         Put("kms/records/kms.db");
         Put("console/notes");
         Put("hsms/one/root.key");
+        Put("endpoint/env", "outdated");
+        Put("endpoint-env", "current");
 
         Folders.Prepare();
 
@@ -30,6 +34,12 @@ public sealed class ServersFoldersTests : EmptyDeployment
         Assert.Equal(["rw", "rx"], Rights("kms/records/kms.db", "lent"));
         Assert.All(Rights(".", "hsms", "hsms/one/root.key", "clusters", "customer", "ceremony"), rights => Assert.Equal("", rights));
         Assert.False(Has("xks"));
+        Assert.Equal("current", Text("endpoint-env"));
+
+        // The mode's group bits limit the ACL, and the servers must read a command's event.
+        new CommandEvents(Layout).Begin([]).Dispose();
+        var logged = Assert.Single(Directory.GetFiles(At("commands")));
+        Assert.True(File.GetUnixFileMode(logged).HasFlag(UnixFileMode.GroupRead));
     }
 
     [Fact]
@@ -42,6 +52,11 @@ public sealed class ServersFoldersTests : EmptyDeployment
         Put("env", """if [ -r "$STRONGROOM_DIR/endpoint/env" ]; then . "$STRONGROOM_DIR/endpoint/env"; fi""");
         Put("customer/customerCA.crt", "certificate");
         Put("customer/customerCA.key", "key");
+        using (var root = ServerRoot.OpenOrCreate(At("endpoint/root.key")))
+        {
+            var identities = """{"format":1,"accounts":["111122223333"],"users":[]}"""u8;
+            File.WriteAllBytes(At("endpoint/identities.sealed"), root.Seal("identities", identities));
+        }
 
         Folders.Prepare();
 
@@ -49,6 +64,9 @@ public sealed class ServersFoldersTests : EmptyDeployment
         Assert.False(Has("kms-anchor") || Has("endpoint/env"));
         Assert.Contains("/endpoint-env", Text("env"), StringComparison.Ordinal);
         Assert.Null(new EndpointFiles(Layout).ReadCustomerAuthority());
+        Assert.True(Has("endpoint/records.sealed"));
+        var converted = new EndpointFiles(Layout).Records.Read();
+        Assert.Equal("certificate\nkey\n", Setting.Read(converted, Setting.EndpointAuthority));
         Assert.Equal(["rwx", "rw", ""], Rights("endpoint", "trail/first", "endpoint-env"));
 
         // The owner's shell runs this file, and the servers can now write in that folder.
@@ -90,6 +108,21 @@ public sealed class ServersFoldersTests : EmptyDeployment
         Folders.Follow();
 
         Assert.Equal(["rwx", "rwx", "rwx", "rw"], Rights("trail", "commands", "xks", "xks/notes"));
+
+        // Files of release 0.1 that can't be converted keep the folder private. Other damage does not.
+        (string[] Damaged, string Rights)[] cases =
+        [
+            (["endpoint/identities.sealed"], ""),
+            (["endpoint/identities.sealed", "endpoint/records.sealed"], "rwx"),
+            (["endpoint/notes", "xks/xks.sealed"], "rwx"),
+        ];
+        foreach (var (damaged, rights) in cases)
+        {
+            Array.ForEach(damaged, file => Put(file, "damaged"));
+            Folders.Follow();
+            Assert.Equal(rights, Guest.RightsOn(At("endpoint")));
+            Directory.Delete(At("endpoint"), recursive: true);
+        }
     }
 
     [Fact]
@@ -190,6 +223,29 @@ public sealed class ServersFoldersTests : EmptyDeployment
         Folders.EndLoans();
 
         Assert.True(Has(copy));
+    }
+
+    [Theory]
+    [InlineData("xks/trail")]
+    [InlineData("console/trail")]
+    [InlineData("commands/trail")]
+    [InlineData("servers/trail")]
+    public void Link_to_the_trail_is_an_obstacle_outside_the_folder_of_the_kms(string link)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(At(link))!);
+        File.CreateSymbolicLink(At(link), "../trail");
+
+        Assert.NotNull(ServersFolders.FindObstacle(Layout));
+    }
+
+    [Fact]
+    public void Deployment_may_itself_be_a_link()
+    {
+        Directory.CreateSymbolicLink(At("link"), Layout.Customer);
+
+        var obstacle = ServersFolders.FindObstacle(new Layout(At("link")));
+
+        Assert.DoesNotContain("is a link", obstacle ?? "", StringComparison.Ordinal);
     }
 
     private string[] Rights(params string[] paths) => Array.ConvertAll(paths, path => Guest.RightsOn(At(path)));

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Logging;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Servers;
@@ -17,6 +18,10 @@ public sealed class CommandEventsTests : EmptyDeployment
             CommandEvents.Write(file, logged);
             file.Write("{\"cut"u8);
             Assert.Empty(events.Read());
+            var running = Assert.Single(Directory.GetFiles(At("commands")));
+            Assert.Matches(@"/\d{18}-id\.event$", running);
+            Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(running));
+            Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("commands")));
         }
 
         Put("commands/0-damaged.event", "{}\n");
@@ -58,5 +63,45 @@ public sealed class CommandEventsTests : EmptyDeployment
         Put("commands/0.event", """{"eventTime":"now"}""".PadRight(length - 1) + "\n");
 
         Assert.Equal(error, (string?)Assert.Single(new CommandEvents(Layout).Read()).Event["errorCode"]);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("{\n")]
+    [InlineData("[]\n")]
+    [InlineData("{\"eventTime\":1,\"eventTime\":2}\n")]
+    public void Damaged_event_is_logged_with_the_name_and_time_of_its_file(string text)
+    {
+        File.SetLastWriteTimeUtc(Put("commands/0.event", text), Now.UtcDateTime);
+        Put("commands/1-not-renamed-yet");
+
+        var logged = Assert.Single(new CommandEvents(Layout).Read()).Event;
+
+        Assert.Equal("DamagedEvent OutcomeUnknown", $"{logged["eventName"]} {logged["errorCode"]}");
+        Assert.Equal("0.event", (string?)logged["requestParameters"]!["file"]);
+        Assert.Equal("2030-01-01T00:00:00.000Z", (string?)logged["eventTime"]);
+    }
+
+    [Fact]
+    public void Begin_fails_and_leaves_no_file_when_the_event_cannot_be_written()
+    {
+        var logged = new JsonObject { ["eventID"] = "id", ["invalid"] = double.NaN };
+
+        Assert.NotNull(Record.Exception(() => new CommandEvents(Layout).Begin(logged).Dispose()));
+
+        Assert.Equal("", Names("commands"));
+    }
+
+    [Fact]
+    public void MoveTo_needs_the_log_only_for_an_event_and_keeps_the_event_when_the_log_fails()
+    {
+        var events = new CommandEvents(Layout);
+        using var log = new CallLog(() => throw new IOException("full"), new TestClock());
+        events.MoveTo(log, Now, Now);
+        Put("commands/0.event", "{}\n");
+
+        Assert.Throws<IOException>(() => events.MoveTo(log, Now, Now));
+
+        Assert.Equal("0.event", Names("commands"));
     }
 }

@@ -40,5 +40,22 @@ public sealed class ForwardingFilesTests : EmptyDeployment
         Assert.Equal(("", 0L, ""), new ForwardingFiles(Layout.Root, "c").ReadPosition());
     }
 
+    [Fact]
+    public void Invalid_receiver_without_calls_does_not_stop_the_trail()
+    {
+        Forward("""{"name":"a","to":"siem","calls":false}""");
+
+        Assert.Empty(ForwardingFiles.ReadReceivers(Layout, First));
+        Refused($"{Layout.HsmSettings(First.Id)}: ", () => ForwardingFiles.ReadAll(Layout, First));
+    }
+
+    [Fact]
+    public void Settings_without_an_audit_section_have_no_receivers()
+    {
+        Put(Layout.HsmSettings(First.Id), "{}");
+
+        Assert.Empty(ForwardingFiles.ReadAll(Layout, First));
+    }
+
     private void Forward(string receivers) => Put(Layout.HsmSettings(First.Id), $$"""{"audit":{"forward":[{{receivers}}] } }""");
 }

@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
@@ -27,6 +28,14 @@ public sealed class KmipClientFolderTests : EmptyDeployment
         using var pair = X509Certificate2.CreateFromPemFile(folder.Certificate, folder.Key);
         Assert.Equal(certificate.Thumbprint, pair.Thumbprint);
         Assert.Equal("CN=nas", pair.Subject);
+        using var publicKey = pair.GetRSAPublicKey();
+        Assert.Equal(2048, publicKey!.KeySize);
+        Assert.StartsWith("-----BEGIN PRIVATE KEY", Text(folder.Key), StringComparison.Ordinal);
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(folder.Root));
+        Assert.Throws<IOException>(() => Text("out/.lock"));
+        Put(folder.Key, "encrypted by its owner");
+        second.Prepare("nas", 30, Now).Dispose();
+        Assert.Equal("encrypted by its owner", Text(folder.Key));
         Assert.Equal("1.3.6.1.5.5.7.3.2", pair.Extensions.OfType<X509EnhancedKeyUsageExtension>().Single().EnhancedKeyUsages[0].Value);
         var usages = pair.Extensions.OfType<X509KeyUsageExtension>().Single().KeyUsages;
         Assert.Equal(X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment, usages);
@@ -77,6 +86,9 @@ public sealed class KmipClientFolderTests : EmptyDeployment
         using var fromDer = KmipClientFolder.Read(At("der"));
 
         Assert.Equal("CN=client", fromDer.Subject);
+        File.WriteAllText(At("utf-16"), authority.Pem, Encoding.Unicode);
+        using var fromWindows = KmipClientFolder.Read(At("utf-16"));
+        Assert.Equal("CN=client", fromWindows.Subject);
         Refused("contains no X.509 certificate", () => KmipClientFolder.Read(Put("other", "text")));
     }
 }

@@ -1,6 +1,10 @@
+using Strongroom.Aws.Identities;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Kms.Records;
+using Strongroom.Store;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Servers;
 
@@ -43,6 +47,8 @@ public sealed class KmsFilesTests : EmptyDeployment
         Assert.Equal(key, Server.PrepareIdentity());
         Server.SetShared(false);
         Assert.False(Server.Require().IsShared);
+        Server.SetShared(true);
+        Assert.True(Server.Require().IsShared);
     }
 
     [Fact]
@@ -52,6 +58,7 @@ public sealed class KmsFilesTests : EmptyDeployment
         var first = Server.InstanceKey();
         var next = Server.PrepareNextIdentity();
         Assert.Equal(next, Server.RenewNextIdentity(_ => true));
+        Assert.Equal(next, Server.RenewNextIdentity(key => key.SequenceEqual(next)));
         Assert.NotEqual(next, Server.RenewNextIdentity(_ => false));
         Assert.False(Server.FirstInstanceKey().HasValue);
 
@@ -60,6 +67,7 @@ public sealed class KmsFilesTests : EmptyDeployment
 
         Assert.NotEqual(first, Server.InstanceKey());
         Assert.Equal(first, Server.FirstInstanceKey()!.Value.ToArray());
+        Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(At("kms/first-identity.sealed")));
     }
 
     [Theory]
@@ -134,6 +142,8 @@ public sealed class KmsFilesTests : EmptyDeployment
         Assert.True(Server.IsAmong([new("other", new byte[32]), new("renamed", key)]));
         Assert.False(Server.IsAmong([new(name, new byte[32])]));
         Assert.False(Has(Server.Anchor));
+        Assert.Throws<StoreDamagedException>(() => Server.TryStart(ClusterA));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Server.Folder));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Server.IdentityFile));
     }
 
@@ -147,5 +157,62 @@ public sealed class KmsFilesTests : EmptyDeployment
         Put(Server.IdentityFile, new string('x', 100));
 
         Assert.Throws<RefusalException>(() => Server.TryStart(ClusterA));
+    }
+
+    [Fact]
+    public async Task TryStart_blames_the_anchor_when_the_first_identity_is_there()
+    {
+        Server.PrepareIdentity();
+        await Server.RotateAsync(_ => Task.CompletedTask, Cancel);
+        Directory.CreateDirectory(At("kms/records"));
+        ServerAnchor.Create(Server.Anchor, new byte[32], ClusterA);
+
+        Assert.Throws<StoreDamagedException>(() => Server.TryStart(ClusterA));
+    }
+
+    [Fact]
+    public async Task Rotation_holds_the_lock_and_switches_to_the_enrolled_identity()
+    {
+        var former = Server.PrepareIdentity();
+        byte[] enrolled = [];
+
+        await Server.RotateAsync(
+            key =>
+            {
+                Assert.Throws<IOException>(() => Text("kms/identity.lock"));
+                enrolled = key;
+                return Task.CompletedTask;
+            },
+            Cancel
+        );
+
+        Assert.False(Has("kms/identity.next"));
+        Assert.Equal(enrolled, Server.PrepareIdentity());
+        Assert.Equal(Server.InstanceKey(), await Server.AdoptAsync(enrolled, Cancel));
+        Assert.Null(await Server.AdoptAsync(former, Cancel));
+    }
+
+    [Fact]
+    public void Identity_keeps_its_stored_format_and_needs_a_whole_key()
+    {
+        Server.TakeLock().Dispose();
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(Server.Folder));
+        using var root = ServerRoot.OpenOrCreate(At("kms/root.key"));
+
+        File.WriteAllBytes(At("kms/identity.sealed"), root.Seal("kms instance key", new byte[32]));
+        Assert.Equal(new byte[32], Server.InstanceKey());
+
+        File.WriteAllBytes(At("kms/identity.sealed"), root.Seal("kms instance key", new byte[31]));
+        Refused($"{At("kms/identity.sealed")} was changed", () => Server.InstanceKey());
+    }
+
+    [Fact]
+    public void Deployment_without_a_kms_gets_no_record_but_the_command_to_enable_one()
+    {
+        Server.SetShared(true);
+
+        var refusal = Assert.Throws<RefusalException>(() => Server.Require());
+
+        Assert.Equal($"strongroom kms enable --dir {Layout.Root}", refusal.Remedy);
     }
 }

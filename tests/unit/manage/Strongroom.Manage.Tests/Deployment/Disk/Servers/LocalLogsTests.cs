@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Trail;
 
 namespace Strongroom.Manage.Tests.Deployment.Disk.Servers;
 
@@ -58,5 +59,43 @@ public sealed class LocalLogsTests : EmptyDeployment
 
         Assert.Equal(Now.AddDays(2).AddTicks(-1), LocalLogs.EndOf(Put("2030-01-02.0001.jsonl.gz")));
         Assert.Equal(Now, LocalLogs.EndOf(At("segment")));
+    }
+
+    [Fact]
+    public void Trail_is_listed_with_each_form_before_its_marks_and_only_as_far_as_it_is_marked()
+    {
+        const string Mark = """
+            {"log":"l","machine":"a","server":"","part":"p","bytes":3,"calls":1,"chain":"","changes":""}
+            """;
+        string[] forms = ["02.0001.changes.gz", "03.0001.jsonl.gz", "03.0001.jsonl.index"];
+        string[] plain = ["04.0001.jsonl", "05.0001.jsonl", "06.0001.jsonl"];
+        Array.ForEach([.. forms, .. plain], name => Put($"trail/2030-01-{name}", "12345"));
+        Array.ForEach(["01", "02", "03", "04"], day => Put($"trail/2030-01-{day}.0001.marks", "damaged\n"));
+        Put("trail/2030-01-05.0001.marks", Mark + "\n{\"cut");
+        Put("trail/hsm.crt");
+
+        var files = LocalLogs.ListCallFiles(At("trail"));
+
+        var listed = files.Select(file => $"{Path.GetFileName(file.Item1)}:{file.Item2}");
+        Assert.Equal(
+            "hsm.crt: 01.0001.marks: 02.0001.changes.gz: 02.0001.marks: "
+                + "03.0001.jsonl.gz: 03.0001.jsonl.index: 03.0001.marks: 04.0001.jsonl:0 04.0001.marks: "
+                + $"05.0001.jsonl:3 05.0001.marks:{Mark.Length + 1}",
+            string.Join(' ', listed).Replace("2030-01-", "", StringComparison.Ordinal)
+        );
+    }
+
+    [Theory]
+    [InlineData("{\"log\":\"first\"}\n{\"log\":\"second\"}\n", "first")]
+    [InlineData("{\"previous\":\"00\"}\n", null)]
+    [InlineData("", null)]
+    public void Id_of_a_log_is_read_from_its_first_mark(string marks, string? id)
+    {
+        var part = TrailPart.Parse(At("2030-01-01.0001.jsonl"))!;
+        Assert.Null(LocalLogs.ReadLogId(part));
+
+        Put(part.Marks, marks);
+
+        Assert.Equal(id, LocalLogs.ReadLogId(part));
     }
 }

@@ -1,5 +1,7 @@
 using System.IO.Compression;
 using System.Text;
+using Strongroom.Audit;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Trail;
@@ -48,6 +50,9 @@ public sealed class LogCopyTests : EmptyDeployment
         await copy.AddAsync("file", [new("file", 0, 4, 4)], DownloadAsync, Cancel);
 
         Assert.Equal(("0123", "file"), (Text("copies/trail-a/file"), Names("copies/trail-a")));
+        Assert.Equal(PrivateFile.OwnerOnly, File.GetUnixFileMode(At("copies/trail-a/file")));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("copies/trail-a")));
+        Assert.Equal(PrivateFile.OwnerOnlyDirectory, File.GetUnixFileMode(At("copies")));
     }
 
     [Fact]
@@ -119,6 +124,60 @@ public sealed class LogCopyTests : EmptyDeployment
             "01.0001.jsonl.gz 01.0001.marks 02.0001.jsonl 02.0001.marks 03.0001.jsonl",
             Names("copy").Replace("2030-01-", "", StringComparison.Ordinal)
         );
+    }
+
+    [Fact]
+    public void Expire_stops_at_a_part_that_was_signed_later_than_its_name_says()
+    {
+        PutPart("copies/trail-a", "01", "jsonl marks");
+        PutPart("copies/trail-a", "02", "jsonl marks");
+        PutPart("copies/trail-b", "01", "jsonl.gz jsonl.index marks");
+        var head = new AuditHead("cluster", "trail-a", 0, 1, default, Now.AddDays(9), new byte[1]);
+        var signature = new MarkSignature(default, "hsm-a", head);
+        File.AppendAllText(At("copies/trail-a/2030-01-01.0001.marks"), signature.Text + "\n");
+        var before = Names("copies/trail-a");
+
+        LogCopy.Expire(At("copies"), written => written < Now.AddDays(5));
+
+        Assert.Equal((before, "2030-01-01.0001.marks"), (Names("copies/trail-a"), Names("copies/trail-b")));
+    }
+
+    [Fact]
+    public void Expire_holds_the_same_lock_as_a_writer()
+    {
+        PutPart("copies/trail-a", "01", "jsonl marks");
+        using (new LogCopy(At("copies/trail-a")).TakeLock())
+        {
+            Assert.True(IsLocked());
+        }
+
+        LogCopy.Expire(At("copies"), _ => IsLocked());
+
+        Assert.Equal("2030-01-01.0001.marks", Names("copies/trail-a"));
+
+        bool IsLocked() => Has("copies/trail-a.lock") && Record.Exception(() => Text("copies/trail-a.lock")) != null;
+    }
+
+    [Fact]
+    public void Trim_continues_after_a_part_that_the_repository_lacks()
+    {
+        Array.ForEach(["01", "02", "03"], day => PutPart("copy", day, "jsonl marks"));
+        PutPart("archive", "02", "jsonl.gz marks");
+
+        new LogCopy(At("copy")).Trim(new FolderArchive(At("archive")), maxBytes: 0);
+
+        Assert.Equal(["2030-01-01.0001", "2030-01-03.0001"], TrailPart.In(At("copy")).Select(part => part.Name));
+    }
+
+    [Fact]
+    public void Compressed_segment_of_an_audit_log_replaces_the_plain_one()
+    {
+        Put("copy/segment-00000001.log");
+        Put("copy/segment-00000001.log.gz");
+
+        new LogCopy(At("copy")).DeleteEarlierForms();
+
+        Assert.Equal("segment-00000001.log.gz", Names("copy"));
     }
 
     // Writes files of a part that has no calls.
