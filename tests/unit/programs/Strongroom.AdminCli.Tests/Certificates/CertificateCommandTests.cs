@@ -57,11 +57,7 @@ public sealed class CertificateCommandTests
         await using var machine = new AnsweringMachine();
         machine.Add();
         var file = machine.PathOf("missing.crt");
-        var settings = new ConsoleSettings(ConsoleSettings.CurrentFormat, "127.0.0.1:1", 45, [])
-        {
-            Certificate = file,
-            Key = machine.PathOf("missing.key"),
-        };
+        var settings = new ConsoleSettings(ConsoleSettings.CurrentFormat, "127.0.0.1:1", 45, []) { Certificate = file, Key = machine.PathOf("missing.key") };
         new ConsoleFiles(machine.Layout).Write(settings);
 
         var printed = await Printed.RunAsync(machine.Layout.Root, "certificate list");

@@ -8,8 +8,7 @@ namespace Strongroom.AdminCli.Tests.Clusters;
 [Collection(typeof(AloneInProcess))]
 public sealed class NewHsmOptionsTests
 {
-    private const string Etcd =
-        "--store etcd --etcd-endpoints etcd.test:2379 --etcd-ca pem --etcd-cert pem --etcd-key pem";
+    private const string Etcd = "--store etcd --etcd-endpoints etcd.test:2379 --etcd-ca pem --etcd-cert pem --etcd-key pem";
 
     [Fact]
     public void Each_option_is_passed_on_with_its_own_value()

@@ -25,10 +25,6 @@ public sealed class SignedFileTests
         });
 
         const string Prompt = "When file is signed, press Enter: ";
-        Assert.Contains(
-            $"{Prompt}wrong signature\n{Prompt}not signed\n{Prompt}strongroom: disk fault\n",
-            printed.Errors,
-            StringComparison.Ordinal
-        );
+        Assert.Contains($"{Prompt}wrong signature\n{Prompt}not signed\n{Prompt}strongroom: disk fault\n", printed.Errors, StringComparison.Ordinal);
     }
 }

@@ -278,8 +278,7 @@ public sealed class IamCommandTests : IDisposable
 
         Assert.StartsWith(expected, printed.Text, StringComparison.Ordinal);
 
-        static Task AnswerAsync(Socket connection, CancellationToken cancel) =>
-            RecordSocket.AnswerAsync(new AcceptingKeeper(), _ => [], connection, cancel);
+        static Task AnswerAsync(Socket connection, CancellationToken cancel) => RecordSocket.AnswerAsync(new AcceptingKeeper(), _ => [], connection, cancel);
     }
 
     [Fact]

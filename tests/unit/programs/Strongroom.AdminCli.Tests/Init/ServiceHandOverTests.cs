@@ -44,8 +44,7 @@ public sealed class ServiceHandOverTests : IDisposable
     }
 
     [Fact]
-    public void Step_by_hand_starts_the_service_now_and_at_boot() =>
-        Assert.Equal("systemctl enable --now unit", new ServiceHandOver(Layout, "unit").ByHand);
+    public void Step_by_hand_starts_the_service_now_and_at_boot() => Assert.Equal("systemctl enable --now unit", new ServiceHandOver(Layout, "unit").ByHand);
 
     [Fact]
     public void Process_of_the_other_steps_learns_that_the_hand_over_follows()

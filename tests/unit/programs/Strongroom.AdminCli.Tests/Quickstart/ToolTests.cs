@@ -39,9 +39,7 @@ public sealed class ToolTests : IDisposable
     {
         var interrupted = new CancellationToken(canceled: true);
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
-            Tool.RunAsync(_folder.Path, "/bin/sh -c :", _variables, interrupted)
-        );
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Tool.RunAsync(_folder.Path, "/bin/sh -c :", _variables, interrupted));
     }
 
     private async Task<string> RunAsync(string script, string command, string? program)

@@ -339,11 +339,7 @@ public sealed class StatusTablesTests
             new(new("one", "a", "10.0.0.1", "", "") { Hsms = [Locked.Hsm] }, earlier, "leader") { IsOwn = true },
             new(new("two", "c", "10.0.0.3", "", "") { Hsms = ["hsm-c"] }, earlier, "voter"),
         ];
-        var status = new DeploymentStatus("/srv", 1, [Locked])
-        {
-            Machines = MachinesStatus.Of(machines, 0, null),
-            Elsewhere = Whole.Elsewhere,
-        };
+        var status = new DeploymentStatus("/srv", 1, [Locked]) { Machines = MachinesStatus.Of(machines, 0, null), Elsewhere = Whole.Elsewhere };
 
         var text = (await Printed.OfAsync(() => StatusTables.Show(status, new([])))).Text;
 

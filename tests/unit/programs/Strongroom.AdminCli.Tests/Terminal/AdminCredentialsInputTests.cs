@@ -124,8 +124,7 @@ public sealed class AdminCredentialsInputTests
 
         Assert.Equal("ann password |bob # Strongroom key share ", string.Join('|', credentials.Select(Describe)));
 
-        static byte[] Answer(string name, string? file) =>
-            Encoding.UTF8.GetBytes(file ?? (name == "ann" ? "password" : "# Strongroom key share"));
+        static byte[] Answer(string name, string? file) => Encoding.UTF8.GetBytes(file ?? (name == "ann" ? "password" : "# Strongroom key share"));
     }
 
     private static string Describe(WireAdminWord word)

@@ -158,8 +158,7 @@ public sealed class EarlierSpellingTests
     [InlineData("iam")]
     [InlineData("iam user create --xyzzy --help")]
     [InlineData("help hsm zeroize --reason")]
-    public void Line_that_leads_to_a_help_is_not_refused(string typed) =>
-        Assert.False(TypedCommand.Refuse(RealCommands.Parse(typed.Split(' '))));
+    public void Line_that_leads_to_a_help_is_not_refused(string typed) => Assert.False(TypedCommand.Refuse(RealCommands.Parse(typed.Split(' '))));
 
     [Fact]
     public void Each_row_names_a_command_of_the_help_and_its_options() => Assert.All(EarlierSpelling.All, row =>

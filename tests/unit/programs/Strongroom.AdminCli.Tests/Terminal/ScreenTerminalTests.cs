@@ -143,12 +143,31 @@ public sealed class ScreenTerminalTests
         HsmStatus[] hsms =
         [
             hsm,
-            hsm with { Cause = "no store" },
-            hsm with { State = HsmRunState.Sealed },
-            hsm with { State = HsmRunState.Down, IsSilent = true },
-            hsm with { State = HsmRunState.Down },
-            hsm with { State = HsmRunState.Failed },
-            hsm with { State = HsmRunState.Unaccepted },
+            hsm with
+            {
+                Cause = "no store",
+            },
+            hsm with
+            {
+                State = HsmRunState.Sealed,
+            },
+            hsm with
+            {
+                State = HsmRunState.Down,
+                IsSilent = true,
+            },
+            hsm with
+            {
+                State = HsmRunState.Down,
+            },
+            hsm with
+            {
+                State = HsmRunState.Failed,
+            },
+            hsm with
+            {
+                State = HsmRunState.Unaccepted,
+            },
         ];
         var status = new DeploymentStatus("/srv", 1, hsms)
         {

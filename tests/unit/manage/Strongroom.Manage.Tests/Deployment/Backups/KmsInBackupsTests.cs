@@ -286,11 +286,7 @@ public sealed class KmsInBackupsTests : IDisposable
         var ofKms = Assert.Throws<RefusalException>(() => Kms.RequireRoom(Cluster.Cluster, replacesEndpoint: true));
 
         Assert.Equal("endpoint", ofEndpoint.Subject);
-        Assert.EndsWith(
-            $"wait in {Kms.Arrival}, because {Layout.Root} has its own endpoint.",
-            ofEndpoint.Message,
-            StringComparison.Ordinal
-        );
+        Assert.EndsWith($"wait in {Kms.Arrival}, because {Layout.Root} has its own endpoint.", ofEndpoint.Message, StringComparison.Ordinal);
         Assert.Contains($"has the KMS of {BackupSite.OtherCluster},", ofKms.Message, StringComparison.Ordinal);
     }
 

@@ -30,8 +30,5 @@ public sealed class IdentityRequestsTests : EmptyDeployment
     }
 
     private Task<Dictionary<string, string>> SendAsync(string operation, string member, string value) =>
-        new IdentityRequests(Layout, TimeProvider.System).SendAsync(
-            new(operation, null, new() { [member] = value }),
-            Cancel
-        );
+        new IdentityRequests(Layout, TimeProvider.System).SendAsync(new(operation, null, new() { [member] = value }), Cancel);
 }

@@ -160,9 +160,7 @@ public sealed class ClusterControlTests
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => clusters.CreateClusterAsync(machine.Cluster, Cancel));
         Assert.Equal((Problem.NoHsm, MachineFolder.ClusterName), (refusal.Problem, refusal.Subject));
         Assert.Equal(CloudHsmState.Uninitialized, (await clusters.DescribeAsync(machine.Cluster, Cancel)).State);
-        refusal = await Assert.ThrowsAsync<RefusalException>(() =>
-            clusters.GetCertificatesAsync(machine.Cluster, Cancel)
-        );
+        refusal = await Assert.ThrowsAsync<RefusalException>(() => clusters.GetCertificatesAsync(machine.Cluster, Cancel));
         Assert.Equal((Problem.NoHsm, MachineFolder.ClusterName), (refusal.Problem, refusal.Subject));
         Assert.EndsWith("has no HSM.", refusal.Message);
 

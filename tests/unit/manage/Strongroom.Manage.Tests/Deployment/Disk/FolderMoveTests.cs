@@ -190,10 +190,7 @@ public sealed class FolderMoveTests : IDisposable
 
         new FolderMove(layout).FollowWithPrograms();
 
-        var module = ShellEnvironment.FindValue(
-            File.ReadAllLines(layout.EnvironmentFile),
-            "export STRONGROOM_PKCS11_MODULE="
-        );
+        var module = ShellEnvironment.FindValue(File.ReadAllLines(layout.EnvironmentFile), "export STRONGROOM_PKCS11_MODULE=");
         Assert.Equal(InstalledPrograms.Pkcs11Module, module);
     }
 

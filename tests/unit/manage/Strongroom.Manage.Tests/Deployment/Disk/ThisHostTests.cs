@@ -27,7 +27,6 @@ public sealed class ThisHostTests : EmptyDeployment
         Assert.Equal(File.ReadAllText("/proc/sys/kernel/random/boot_id"), ThisHost.ReadBootId() + "\n");
         Assert.Contains(ThisHost.ReadLimits(), line => line.StartsWith("Max open files", StringComparison.Ordinal));
 
-        static double ReadUptime() =>
-            double.Parse(File.ReadAllText("/proc/uptime").Split(' ')[0], CultureInfo.InvariantCulture);
+        static double ReadUptime() => double.Parse(File.ReadAllText("/proc/uptime").Split(' ')[0], CultureInfo.InvariantCulture);
     }
 }

@@ -69,12 +69,15 @@ public sealed class CapacityRulesTests
         Assert.Equal(expected, Describe(new() { Audit = new(100, 100, isSkipping, isRefusing) }));
 
     [Fact]
-    public void Single_admin_is_enough_without_a_quorum() =>
-        Assert.Equal("", Describe(new() { Approvals = new(1, 1, true, []) }));
+    public void Single_admin_is_enough_without_a_quorum() => Assert.Equal("", Describe(new() { Approvals = new(1, 1, true, []) }));
 
     private static string Describe(ModuleReport module)
     {
-        var hsm = Healthy.Hsm with { Hsm = "h", Report = new() { Module = module } };
+        var hsm = Healthy.Hsm with
+        {
+            Hsm = "h",
+            Report = new() { Module = module },
+        };
         var findings = CapacityRules.Find(new DeploymentStatus("/d", 1, [hsm]));
         return string.Join(", ", findings.Select(finding => $"{finding.Kind.Code} {finding.Subject}"));
     }

@@ -204,15 +204,11 @@ public sealed class PoolHostsTests : IDisposable
 
         foreach (var hsm in hsms)
         {
-            var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
-                hosts.JoinAsync(host, machine.Cluster, hsm, ["a:1"], "", cancel)
-            );
+            var refusal = await Assert.ThrowsAsync<RefusalException>(() => hosts.JoinAsync(host, machine.Cluster, hsm, ["a:1"], "", cancel));
             Assert.Contains("exit code 3", refusal.Message);
         }
 
-        await Assert.ThrowsAsync<RefusalException>(() =>
-            hosts.DeleteAsync(host, MachineFolder.ClusterName, hsms[0], cancel)
-        );
+        await Assert.ThrowsAsync<RefusalException>(() => hosts.DeleteAsync(host, MachineFolder.ClusterName, hsms[0], cancel));
 
         Assert.Equal(hsms, hosts.Read().Hsms.Select(placed => placed.Hsm));
     }

@@ -25,9 +25,7 @@ public sealed class UnattendedHsmCommandsTests
         var (commands, cancel) = (new UnattendedHsmCommands(), TestContext.Current.CancellationToken);
 
         Assert.True(await commands.RunAsync(["help"], takesPassphrase: false, cancel));
-        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
-            commands.RunAsync(["help"], takesPassphrase: true, cancel)
-        );
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => commands.RunAsync(["help"], takesPassphrase: true, cancel));
 
         Assert.Contains("help has no option --passphrase-stdin", refusal.Message);
     }

@@ -77,9 +77,7 @@ public sealed class MachinePortTests
         // A cancelled command must not conclude that the machine is silent.
         var cancelled = new CancellationToken(canceled: true);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => MachinePort.FindStateAsync(listed, cancelled));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
-            MachinePort.KnockAsync(listed.Address, MachinePort.Port, cancelled)
-        );
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => MachinePort.KnockAsync(listed.Address, MachinePort.Port, cancelled));
     }
 
     [Fact]

@@ -35,9 +35,7 @@ public sealed class OwnClusterTests
     {
         using var machine = new MachineFolder();
         machine.AddHsm();
-        DeploymentFile.Change(machine.Layout, all =>
-            all with { Clusters = [.. all.Clusters, new("cluster-zzzzzzzzzzz", "FIPS", default)] }
-        );
+        DeploymentFile.Change(machine.Layout, all => all with { Clusters = [.. all.Clusters, new("cluster-zzzzzzzzzzz", "FIPS", default)] });
         new CustomerFolder(machine.Layout).MarkUnfinished(machine.Cluster);
         var own = new OwnCluster(machine.Layout, machine, new TestClock());
         var cancel = TestContext.Current.CancellationToken;

@@ -17,9 +17,7 @@ public sealed class OwnKeyServicesTests : IDisposable
     public OwnKeyServicesTests()
     {
         _machine.AddMember();
-        DeploymentFile.Change(_machine.Layout, all =>
-            all with { Clusters = [new("cluster-zzzzzzzzzzz", "FIPS", default), .. all.Clusters] }
-        );
+        DeploymentFile.Change(_machine.Layout, all => all with { Clusters = [new("cluster-zzzzzzzzzzz", "FIPS", default), .. all.Clusters] });
     }
 
     public void Dispose() => _machine.Dispose();

@@ -114,9 +114,7 @@ public sealed class HsmProvisionerTests : IAsyncDisposable
             return true;
         };
 
-        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
-            Provisioner().StartAsync(hsm.Deployed, "again", Cancel)
-        );
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Provisioner().StartAsync(hsm.Deployed, "again", Cancel));
 
         Assert.StartsWith($"{hsm.Name} is failed: the cause", refusal.Message);
         Assert.Equal(OwnCommand.In(_machine.Layout, "logs", "--hsm", hsm.Name), refusal.Remedy);

@@ -256,9 +256,7 @@ public sealed class HsmRestartTests : IAsyncDisposable
         });
 
         await (
-            moves
-                ? Restarter.SetAddressAsync(null, hsm.Name, HsmAddress.Choose(new HashSet<string>()), Cancel)
-                : Restarter.RunAsync(null, hsm.Name, Cancel)
+            moves ? Restarter.SetAddressAsync(null, hsm.Name, HsmAddress.Choose(new HashSet<string>()), Cancel) : Restarter.RunAsync(null, hsm.Name, Cancel)
         );
 
         Assert.True(isLocked);

@@ -97,9 +97,7 @@ public sealed class RegionRecordTests
     {
         using var folder = new TemporaryDirectory();
 
-        var refusal = Assert.Throws<RefusalException>(() =>
-            RegionRecord.Parse("xx-west-1", "my store", null, "auto", null, folder.Path)
-        );
+        var refusal = Assert.Throws<RefusalException>(() => RegionRecord.Parse("xx-west-1", "my store", null, "auto", null, folder.Path));
 
         Assert.Equal($"mkdir -m 700 '{folder["my store"]}'", refusal.Remedy);
     }

@@ -118,23 +118,19 @@ public sealed class TimedRepositoryTests
     /// <summary>Ignores cancellation, as a mounted folder does when its server is gone.</summary>
     private sealed class StuckRepository : IBackupRepository
     {
-        public TaskCompletionSource<CancellationToken> Called { get; } =
-            new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource<CancellationToken> Called { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public bool IsDisposed { get; private set; }
 
-        public Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel) =>
-            StickAsync<IReadOnlyList<StoredFile>>(cancel);
+        public Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel) => StickAsync<IReadOnlyList<StoredFile>>(cancel);
 
         public Task PutAsync(string name, Stream content, CancellationToken cancel) => StickAsync<bool>(cancel);
 
-        public Task GetAsync(string name, string? version, Stream target, CancellationToken cancel) =>
-            StickAsync<bool>(cancel);
+        public Task GetAsync(string name, string? version, Stream target, CancellationToken cancel) => StickAsync<bool>(cancel);
 
         public Task DeleteAsync(string name, CancellationToken cancel) => StickAsync<bool>(cancel);
 
-        public Task<string[]> DeleteBatchAsync(string[] names, CancellationToken cancel) =>
-            StickAsync<string[]>(cancel);
+        public Task<string[]> DeleteBatchAsync(string[] names, CancellationToken cancel) => StickAsync<string[]>(cancel);
 
         public void Dispose() => IsDisposed = true;
 

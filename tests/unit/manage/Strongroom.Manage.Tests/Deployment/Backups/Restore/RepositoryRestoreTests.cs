@@ -472,9 +472,7 @@ public sealed class RepositoryRestoreTests : IDisposable
                 return http.Response.WriteAsync(page, http.RequestAborted);
             }
 
-            return http.Request.Query["versionId"] == "2"
-                ? http.Response.Body.WriteAsync(whole, http.RequestAborted).AsTask()
-                : bucket.AnswerAsync(http);
+            return http.Request.Query["versionId"] == "2" ? http.Response.Body.WriteAsync(whole, http.RequestAborted).AsTask() : bucket.AnswerAsync(http);
         });
         var key = _site.Regions.KeyFile(Region);
         var restore = new RepositoryRestore(_site.Layout, server.Settings, key, _options, _site, _site.Clock);
@@ -486,12 +484,12 @@ public sealed class RepositoryRestoreTests : IDisposable
 
         string Of(string ending, int version) =>
             $"""
-            <Version>
-              <Key>p/{IdOf('a')}{ending}</Key><VersionId>{version}</VersionId><Size>{whole.Length}</Size>
-              <IsLatest>{(version == 3 ? "true" : "false")}</IsLatest>
-              <LastModified>2030-01-0{version}T00:00:00Z</LastModified>
-            </Version>
-            """;
+                <Version>
+                  <Key>p/{IdOf('a')}{ending}</Key><VersionId>{version}</VersionId><Size>{whole.Length}</Size>
+                  <IsLatest>{(version == 3 ? "true" : "false")}</IsLatest>
+                  <LastModified>2030-01-0{version}T00:00:00Z</LastModified>
+                </Version>
+                """;
     }
 
     [Fact]
@@ -511,10 +509,7 @@ public sealed class RepositoryRestoreTests : IDisposable
         }
 
         Task PlanAsync(char named) =>
-            new RepositoryRestore(_site.Layout, server.Settings, null, _options, _site, _site.Clock)
-            {
-                Backup = IdOf(named),
-            }.RunAsync(null, Cancel);
+            new RepositoryRestore(_site.Layout, server.Settings, null, _options, _site, _site.Clock) { Backup = IdOf(named) }.RunAsync(null, Cancel);
     }
 
     private void AddJoinedHsm()

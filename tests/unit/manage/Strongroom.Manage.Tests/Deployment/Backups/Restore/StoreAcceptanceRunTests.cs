@@ -423,9 +423,7 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
                 Approvals = new(2, 2, false, []),
             },
         };
-        hsm.On<ChangeKmsServerRequest, ChangeKmsServerReply>(_ =>
-            obstacle == "hangs up" ? throw new IOException() : new(2)
-        );
+        hsm.On<ChangeKmsServerRequest, ChangeKmsServerReply>(_ => obstacle == "hangs up" ? throw new IOException() : new(2));
         _whileAsking = obstacle == "no password" ? () => throw new RefusalException("No password.") : null;
         var cluster = _site.Cluster with { Member = new("a", "127.0.0.1", "store") };
         var machines = new MachineList(_site.Layout, cluster);
@@ -510,7 +508,10 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
         var address = TestHsm.RandomLoopback();
         var (key, certificate) = MemberFiles.Generate("b", address);
         await using var port = new ScriptedPort(address, MachinePort.Port, certificate, key);
-        var state = ScriptedCluster.Serving with { Fork = new("head") { OwnBackup = file, HasFailed = file is null } };
+        var state = ScriptedCluster.Serving with
+        {
+            Fork = new("head") { OwnBackup = file, HasFailed = file is null },
+        };
         port.Answer = (200, JsonSerializer.Serialize(state, MachineJson.Default.MachineState));
         var cluster = WithMember(recovers);
         var machines = new MachineList(_site.Layout, cluster);
@@ -533,10 +534,7 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
     {
         var hsm = _site.Add();
         AddLostServer(hsm);
-        var acceptance = new StoreAcceptance(_site.Layout, _site.Cluster, AskAdmins, _site.Folder, _site.Time)
-        {
-            AreAdminsNamed = areNamed,
-        };
+        var acceptance = new StoreAcceptance(_site.Layout, _site.Cluster, AskAdmins, _site.Folder, _site.Time) { AreAdminsNamed = areNamed };
 
         await acceptance.RunAsync(BackupSite.Cancel);
 
@@ -571,10 +569,7 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
         AddUnaccepted();
         var entry = new JournalEntry("restore", ClusterName, [], "step");
         new Journal(_site.Layout).Change("restore", ClusterName, _ => entry);
-        var acceptance = new StoreAcceptance(_site.Layout, _site.Cluster, AskAdmins, _site.Folder, _site.Time)
-        {
-            EndsRestore = false,
-        };
+        var acceptance = new StoreAcceptance(_site.Layout, _site.Cluster, AskAdmins, _site.Folder, _site.Time) { EndsRestore = false };
 
         await acceptance.RunAsync(BackupSite.Cancel);
 
@@ -618,11 +613,7 @@ public sealed class StoreAcceptanceRunTests : IAsyncDisposable
         return hsm;
     }
 
-    private DeployedCluster WithMember(bool isRecovering) =>
-        _site.Cluster with
-        {
-            Member = new("a", "127.0.0.1", "store") { IsRecovering = isRecovering },
-        };
+    private DeployedCluster WithMember(bool isRecovering) => _site.Cluster with { Member = new("a", "127.0.0.1", "store") { IsRecovering = isRecovering } };
 
     private void AddLostServer(ScriptedHsmSocket hsm)
     {

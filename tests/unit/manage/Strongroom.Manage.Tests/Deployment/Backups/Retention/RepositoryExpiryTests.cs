@@ -313,10 +313,7 @@ public sealed class RepositoryExpiryTests : IDisposable
             bucket.Fault = bucket.Objects.Count < 4 ? "can't delete" : "";
             return bucket.AnswerAsync(http);
         });
-        var expiry = new RepositoryExpiry(server.Settings, 0, _site, TimeProvider.System)
-        {
-            IncludingLastOf = Cluster,
-        };
+        var expiry = new RepositoryExpiry(server.Settings, 0, _site, TimeProvider.System) { IncludingLastOf = Cluster };
 
         Assert.Equal(1, await expiry.RunAsync(isDryRun: false, Cancel));
 

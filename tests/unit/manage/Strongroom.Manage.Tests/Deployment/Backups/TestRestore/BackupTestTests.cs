@@ -107,10 +107,7 @@ public sealed class BackupTestTests : IAsyncDisposable
         var key = isStored ? $"{folder}/root.key" : _site.Layout.RootKeyCopy(Maker);
         var arrival = _site.Layout.BackupTest.RestoredKms.Root;
         var kms = isStored ? "" : $" --kms-store {arrival}/kms/records/kms.db --kms-files {arrival}";
-        Assert.Equal(
-            $"restore --state {folder}/hsm --backup {folder}/{IdOf('a')}.backup --root-key {key}{kms}",
-            Assert.Single(_commands.Calls).Line
-        );
+        Assert.Equal($"restore --state {folder}/hsm --backup {folder}/{IdOf('a')}.backup --root-key {key}{kms}", Assert.Single(_commands.Calls).Line);
         Assert.Equal(["accept anna", $"check {folder}/check '{(isStored ? "" : $"{folder}/kms/records/kms.db")}'"], _calls);
         Assert.Equal($"fetched {IdOf('a')} of 2030-01-01 00:00:00Z from {(isStored ? _site.Settings.Store : _site.Layout.Regions)}", _site.Reports[0].Text);
         Assert.Equal(!isStored, _site.Output.Contains("would be lost with this machine", StringComparison.Ordinal));

@@ -35,12 +35,7 @@ public sealed class ClusterKeyTrialTests(TestHsm hsm)
         Assert.DoesNotContain("has no AES key", refusal.Message, StringComparison.Ordinal);
 
         WireAttribute[] signs = [new(Cka.Token, yes), new(Cka.Sign, yes)];
-        WireAttribute[] rsa2048 =
-        [
-            new(Cka.ModulusBits, BitConverter.GetBytes(2048UL)),
-            new(Cka.PublicExponent, new byte[] { 1, 0, 1 }),
-            new(Cka.Token, yes),
-        ];
+        WireAttribute[] rsa2048 = [new(Cka.ModulusBits, BitConverter.GetBytes(2048UL)), new(Cka.PublicExponent, new byte[] { 1, 0, 1 }), new(Cka.Token, yes)];
         var rsa = await session.GenerateKeyPairAsync(new(Ckm.RsaPkcsKeyPairGen, 0), rsa2048, signs, Cancel);
         Assert.Equal($"trial has signed with the cluster's key 0x{rsa.PrivateHandle:x16}", await TryAsync());
 

@@ -112,11 +112,7 @@ public sealed class ForeignBackupsTests
     [InlineData(true, null, true)]
     [InlineData(true, false, true)]
     [InlineData(false, true, true)]
-    public void Backup_that_may_have_the_KMS_is_kept_until_a_repository_has_one_with_it(
-        bool hasRepository,
-        bool? ownHasKms,
-        bool isKept
-    )
+    public void Backup_that_may_have_the_KMS_is_kept_until_a_repository_has_one_with_it(bool hasRepository, bool? ownHasKms, bool isKept)
     {
         using var site = new BackupSite(hasRepository);
         var ofEarlierRelease = Entry('a', 9) with { HasKms = null };

@@ -273,10 +273,7 @@ public sealed class FormerRepositoriesTests : IDisposable
     [Fact]
     public async Task Denied_access_is_a_failure_only_when_the_region_has_backups_to_copy()
     {
-        var former = new FormerRepositories(_site.Layout, Region)
-        {
-            Open = _ => throw new UnauthorizedAccessException("denied"),
-        };
+        var former = new FormerRepositories(_site.Layout, Region) { Open = _ => throw new UnauthorizedAccessException("denied") };
         var refusal = await Assert.ThrowsAsync<RefusalException>(() => former.CopyToAsync(_present, Cancel));
         Assert.Contains(": denied\n", refusal.Message, StringComparison.Ordinal);
 

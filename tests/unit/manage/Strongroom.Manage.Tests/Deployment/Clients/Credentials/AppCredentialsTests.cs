@@ -432,8 +432,7 @@ public sealed class AppCredentialsTests : ApplicationSite
             var file = Site.Folder.PathOf(name);
             Kms.AddUser(name);
             Kms.AddKey(name, KeyName());
-            return await Record.ExceptionAsync(() => KmsOnly.RotateAsync(name, file, Hour, Cancel)) is null
-                && Bundle.Read(file).Issued > Start.AddDays(1);
+            return await Record.ExceptionAsync(() => KmsOnly.RotateAsync(name, file, Hour, Cancel)) is null && Bundle.Read(file).Issued > Start.AddDays(1);
         });
 
         var end = ReplacedKeys.EndOf(Kms.Records, ScriptedKms.IdOf(KeyName()));

@@ -136,10 +136,7 @@ public sealed class AppDeletionTests : ApplicationSite
 
         await DeleteAsync(null);
 
-        Assert.Equal(
-            $"confirm first, gone / ; approve DeleteUser shop CryptoUser; {question}delete shop CryptoUser",
-            Site.Calls
-        );
+        Assert.Equal($"confirm first, gone / ; approve DeleteUser shop CryptoUser; {question}delete shop CryptoUser", Site.Calls);
     }
 
     [Fact]

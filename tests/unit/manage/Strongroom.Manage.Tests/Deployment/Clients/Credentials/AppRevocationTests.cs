@@ -280,11 +280,7 @@ public sealed class AppRevocationTests : ApplicationSite
     {
         await using var other = new ScriptedServingHsm();
         other.Hsm.Refuse(Function.ListUsers, Ckr.DeviceError, "cut off");
-        WireHsmPlace[] places =
-        [
-            new(Site.Hsm.Name, $"{Site.EndPoint.Address}", 2223, "a"),
-            new(other.Hsm.Name, $"{other.EndPoint.Address}", 2223, "b"),
-        ];
+        WireHsmPlace[] places = [new(Site.Hsm.Name, $"{Site.EndPoint.Address}", 2223, "a"), new(other.Hsm.Name, $"{other.EndPoint.Address}", 2223, "b")];
         Site.Hsm.On((ListHsmsRequest _) => new ListHsmsReply(places));
         Site.Hsm.On((ListSettingsRequest _) => new ListSettingsReply([new("other", "9h")]));
         await RevocationDelay.RequireAllHsmsAsync(Site.Admin, Cancel);
@@ -296,8 +292,7 @@ public sealed class AppRevocationTests : ApplicationSite
 
         Assert.StartsWith(expected, Assert.IsType<RefusalException>(failure).Message);
 
-        async Task<Exception?> AskAsync() =>
-            await Record.ExceptionAsync(() => RevocationDelay.RequireAllHsmsAsync(Site.Admin, Cancel));
+        async Task<Exception?> AskAsync() => await Record.ExceptionAsync(() => RevocationDelay.RequireAllHsmsAsync(Site.Admin, Cancel));
     }
 
     private ChangePasswordReply ChangePassword(ChangePasswordRequest request)

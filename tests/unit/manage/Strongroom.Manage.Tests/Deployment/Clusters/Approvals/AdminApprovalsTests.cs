@@ -127,10 +127,7 @@ public sealed class AdminApprovalsTests : IAsyncDisposable
     [Fact]
     public async Task HSM_gets_the_signatures_of_the_token_file()
     {
-        _site.Note(
-            (ApproveQuorumTokenRequest request) => string.Join(',', request.Approvals.Select(one => one.User)),
-            new ApproveQuorumTokenReply()
-        );
+        _site.Note((ApproveQuorumTokenRequest request) => string.Join(',', request.Approvals.Select(one => one.User)), new ApproveQuorumTokenReply());
         var token = QuorumTokenFile.New("user-management", Bytes("token"));
         token["signatures"] = JsonNode.Parse("""[{"username": "bob", "role": "admin", "signature": "AAAA"}]""");
         await QuorumTokenFile.WriteAsync(TokenFile, token, Cancel);

@@ -44,8 +44,7 @@ public sealed class ApprovalTextTests
     [InlineData("delete\rkeep", "delete?keep")]
     [InlineData("as alice Un\rknown 0 bob", "as alice Un?known 0 bob")]
     [InlineData("as al\rice CreateUser 1 b\rob", "al?ice may create the admin b?ob")]
-    public void OfOperation_replaces_control_characters(string operation, string text) =>
-        Assert.Equal(text, ApprovalText.OfOperation(operation));
+    public void OfOperation_replaces_control_characters(string operation, string text) => Assert.Equal(text, ApprovalText.OfOperation(operation));
 
     [Theory]
     [InlineData("as alice Unknown 0 bob")]

@@ -95,11 +95,7 @@ public sealed class ConfirmedClusterDeletionTests : IAsyncDisposable
         await Assert.ThrowsAsync<OperationCanceledException>(() => DeclineAsync(site));
         Assert.StartsWith($"This deletes {site.Hsm.Name}. Its audit log is kept.", site.Printed);
 
-        await new ConfirmedClusterDeletion(site.Layout, site.Folder, TimeProvider.System).RunAsync(
-            site.Cluster,
-            site.Hsm.Stop,
-            Cancel
-        );
+        await new ConfirmedClusterDeletion(site.Layout, site.Folder, TimeProvider.System).RunAsync(site.Cluster, site.Hsm.Stop, Cancel);
         Assert.Contains("is deleted\nIts sealed records are still in etcd.", site.Printed);
     }
 
@@ -149,9 +145,7 @@ public sealed class ConfirmedClusterDeletionTests : IAsyncDisposable
         using var interrupt = new CancellationTokenSource();
         var deletion = new ConfirmedClusterDeletion(_hsms.Layout, _hsms.Folder, TimeProvider.System);
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
-            deletion.RunAsync(_hsms.Cluster, interrupt.Cancel, interrupt.Token)
-        );
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => deletion.RunAsync(_hsms.Cluster, interrupt.Cancel, interrupt.Token));
 
         Assert.Contains("Another command is changing the HSMs", _hsms.Printed);
         Assert.True(File.Exists(_hsms.Layout.RootKey(hsm.Deployed.Id)));

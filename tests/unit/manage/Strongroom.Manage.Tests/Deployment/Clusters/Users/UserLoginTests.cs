@@ -57,9 +57,7 @@ public sealed class UserLoginTests : IAsyncDisposable
         {
             var pin = Encoding.UTF8.GetString(request.Pin.Span);
             _site.Note(pin);
-            return pin == "bob:second"
-                ? new LoginReply(new byte[1], 3600)
-                : throw new HsmRefusedException("", Ckr.PinIncorrect, "wrong");
+            return pin == "bob:second" ? new LoginReply(new byte[1], 3600) : throw new HsmRefusedException("", Ckr.PinIncorrect, "wrong");
         });
         byte[][] forms = ["first"u8.ToArray(), "second"u8.ToArray()];
 

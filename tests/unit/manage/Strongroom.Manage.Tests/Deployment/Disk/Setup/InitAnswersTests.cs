@@ -121,8 +121,7 @@ public sealed class InitAnswersTests : EmptyDeployment
     [InlineData("""{"password_files":null}""")]
     [InlineData("""{"s3_region":null}""")]
     [InlineData("""{"etcd":{"endpoints":["127.0.0.2:2379"]}}""")]
-    public void Read_refuses_a_null_or_incomplete_answer(string text) =>
-        Refused("answers.json, ", () => InitAnswers.Read(Put("answers.json", text)));
+    public void Read_refuses_a_null_or_incomplete_answer(string text) => Refused("answers.json, ", () => InitAnswers.Read(Put("answers.json", text)));
 
     [Fact]
     public void Read_resolves_paths_when_the_path_of_the_file_is_relative()

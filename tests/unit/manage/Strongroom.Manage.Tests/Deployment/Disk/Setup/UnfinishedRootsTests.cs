@@ -44,6 +44,5 @@ public sealed class UnfinishedRootsTests : EmptyDeployment
     }
 
     [Fact]
-    public void Missing_folder_is_not_reported_as_another_command() =>
-        Assert.Throws<DirectoryNotFoundException>(() => UnfinishedRoots.Lock(At("missing")));
+    public void Missing_folder_is_not_reported_as_another_command() => Assert.Throws<DirectoryNotFoundException>(() => UnfinishedRoots.Lock(At("missing")));
 }

@@ -135,11 +135,7 @@ public sealed class FindingListTests
     public void Obstacle_is_the_first_cause_of_a_chain_and_never_a_fault_of_another_machine()
     {
         var failing = new Finding(FindingKind.KmsFailing, "symptom", "");
-        var chain = new FindingList([
-            failing,
-            new(FindingKind.FipsModuleFailing, "hsm", "cause"),
-            new(FindingKind.HsmDown, "hsm", "symptom"),
-        ]);
+        var chain = new FindingList([failing, new(FindingKind.FipsModuleFailing, "hsm", "cause"), new(FindingKind.HsmDown, "hsm", "symptom")]);
 
         Assert.Equal("cause", chain.FindObstacle(Calls.Aws)?.Text);
         Assert.Null(new FindingList([failing with { Machine = "b" }]).FindObstacle(Calls.All));

@@ -233,11 +233,7 @@ public sealed class HsmRulesTests
     public void One_working_probe_is_enough_to_blame_a_machine_that_was_probed()
     {
         var unprobed = new HsmDescription("hsm-b", CloudHsmState.Active, "", "", "");
-        var status = Found.With() with
-        {
-            Machines = Healthy.Status.Machines,
-            Elsewhere = [unprobed, unprobed with { Hsm = "hsm-c", Cause = "refused" }],
-        };
+        var status = Found.With() with { Machines = Healthy.Status.Machines, Elsewhere = [unprobed, unprobed with { Hsm = "hsm-c", Cause = "refused" }] };
         var probes = new Dictionary<string, HsmProbe?> { ["h"] = new("c", ""), ["k"] = null };
 
         var finding = Assert.Single(HsmRules.Find(new(status, default) { Probes = probes }));

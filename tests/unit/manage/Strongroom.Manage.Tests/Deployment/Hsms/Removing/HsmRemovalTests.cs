@@ -311,10 +311,7 @@ public sealed class HsmRemovalTests : IAsyncDisposable
 
     // The product stops a supervisor that lists no servers, and that would end the test's process.
     private ScriptedSupervisor Supervise(string hsm, ChildState state) =>
-        new(_hsms.Layout.SupervisorSocket)
-        {
-            Children = () => [new(hsm, state, 0, 1, ""), new(ServersProgram.Name, ChildState.Running, 0, 1, "")],
-        };
+        new(_hsms.Layout.SupervisorSocket) { Children = () => [new(hsm, state, 0, 1, ""), new(ServersProgram.Name, ChildState.Running, 0, 1, "")] };
 
     private Task RemoveAsync(string hsm, string? receiptFile = null) =>
         new HsmRemoval(_hsms.Layout, _hsms.Folder, TimeProvider.System).RunAsync(null, hsm, receiptFile, Admins, Cancel);

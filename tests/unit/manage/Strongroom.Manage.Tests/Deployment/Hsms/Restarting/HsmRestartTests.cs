@@ -73,9 +73,7 @@ public sealed class HsmRestartTests : IDisposable
         _machine.AddHsm(json: """{"address":"127.0.0.1"}""");
 
         Assert.True(await Restart.SetAddressAsync(null, null, IPAddress.Loopback, Cancel));
-        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
-            Restart.SetAddressAsync(null, null, IPAddress.Parse("127.0.0.2"), Cancel)
-        );
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => Restart.SetAddressAsync(null, null, IPAddress.Parse("127.0.0.2"), Cancel));
 
         Assert.Equal(OwnCommand.In(_machine.Layout, "machine set-address", "127.0.0.2"), refusal.Remedy);
     }

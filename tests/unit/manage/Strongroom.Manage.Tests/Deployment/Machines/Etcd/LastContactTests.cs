@@ -22,8 +22,7 @@ public sealed class LastContactTests
         Assert.Equal(isNewer, LastContact.IsNewer(new(epoch, sequence, ofKms), new(3, 340, 20)));
 
     [Fact]
-    public void Backup_with_a_KMS_is_newer_when_this_machine_has_seen_no_commit_of_the_KMS() =>
-        Assert.True(LastContact.IsNewer(new(3, 340, 1), new(3, 340)));
+    public void Backup_with_a_KMS_is_newer_when_this_machine_has_seen_no_commit_of_the_KMS() => Assert.True(LastContact.IsNewer(new(3, 340, 1), new(3, 340)));
 
     [Fact]
     public async Task Earlier_position_stays_while_the_HSM_or_the_KMS_does_not_serve()

@@ -84,8 +84,7 @@ internal sealed class ScriptedMembers : IEtcdAdministrator
 
     public Task MoveLeaderAsync(string leader, ulong successor, CancellationToken cancel) => NoteAsync(leader, $"hands over to {successor}");
 
-    public Task DefragmentAsync(string voter, CancellationToken cancel) =>
-        Task.WhenAll(NoteAsync(voter, "defragments"), Defragment());
+    public Task DefragmentAsync(string voter, CancellationToken cancel) => Task.WhenAll(NoteAsync(voter, "defragments"), Defragment());
 
     public Task<(ulong Member, bool IsOfQuota)[]> ListAlarmsAsync(string voter, CancellationToken cancel) =>
         RefusesAlarmList ? throw new StoreAwayException("no majority") : Task.FromResult(Alarms.ToArray());

@@ -122,10 +122,7 @@ public sealed class MemberProgressTests
             var answers = states
                 .Index()
                 .Where(one => one.Item is not ("silent" or "crashing" or "unread"))
-                .ToDictionary(
-                    one => "abcd".Substring(one.Index, 1),
-                    one => StatusOf((ulong)one.Index + 1, one.Item, (uint)second)
-                );
+                .ToDictionary(one => "abcd".Substring(one.Index, 1), one => StatusOf((ulong)one.Index + 1, one.Item, (uint)second));
             var view = new MemberView(states[^1] == "unread" ? null : "voter:2379", [], answers);
             if (progress.IsUnfit(view, own, 3, states[own[0] - 'a'] == "crashing"))
             {

@@ -127,12 +127,7 @@ public sealed class MemberRepairTests : IDisposable
     [InlineData("etcd", ChildState.Running, false)]
     [InlineData("servers", ChildState.Waiting, false)]
     [InlineData("etcd", ChildState.Waiting, false, 0)]
-    public async Task Member_is_suspended_sooner_when_it_keeps_crashing(
-        string child,
-        ChildState state,
-        bool expected,
-        int starts = 1
-    )
+    public async Task Member_is_suspended_sooner_when_it_keeps_crashing(string child, ChildState state, bool expected, int starts = 1)
     {
         using var etcd = new ScriptedMembers("silent leader voter");
         using var repair = Prepare(etcd);

@@ -165,7 +165,13 @@ public sealed class RepositoryCheckTests(TestHsm hsm) : IDisposable
         {
             var id = $"backup-aaaaaaaaa{"ab"[number / 26]}{(char)('a' + (number % 26))}";
             var entry = BackupSite.Entry('a', daysOld: 1);
-            _machine.Site.Put(entry with { Backup = id, Position = new(1, (ulong)number) { Proof = "AAAA" } });
+            _machine.Site.Put(
+                entry with
+                {
+                    Backup = id,
+                    Position = new(1, (ulong)number) { Proof = "AAAA" },
+                }
+            );
         }
 
         _machine.Site.Put(BackupSite.Entry('z') with { Position = new(2, 1) { Proof = "AAAA" } });

@@ -27,12 +27,7 @@ public sealed class InvitationTests : IDisposable
     [InlineData("FIPS", "passphrase", true, true)]
     [InlineData("FIPS", "passphrase", false, false)]
     [InlineData("NON_FIPS", "shares", false, false)]
-    public async Task Offer_describes_the_cluster_and_has_the_endpoint_only_with_its_kms(
-        string mode,
-        string root,
-        bool hasKms,
-        bool requiresProvider
-    )
+    public async Task Offer_describes_the_cluster_and_has_the_endpoint_only_with_its_kms(string mode, string root, bool hasKms, bool requiresProvider)
     {
         await using var hsms = new ScriptedHsms();
         hsms.Folder.Save(hsms.Cluster with { Mode = mode });
@@ -67,9 +62,7 @@ public sealed class InvitationTests : IDisposable
         await invitation.OfferAsync(remote, IPAddress.Parse(remote.Address), Cancel);
         await Assert.ThrowsAsync<RefusalException>(() => invitation.OfferAsync(remote, IPAddress.Loopback, Cancel));
         var atTaken = question with { Address = "127.0.0.1" };
-        taken = await Assert.ThrowsAsync<RefusalException>(() =>
-            invitation.OfferAsync(atTaken, IPAddress.Loopback, Cancel)
-        );
+        taken = await Assert.ThrowsAsync<RefusalException>(() => invitation.OfferAsync(atTaken, IPAddress.Loopback, Cancel));
         Assert.EndsWith("strongroom machine delete a", taken.Remedy);
     }
 

@@ -152,11 +152,7 @@ public sealed class MachineServerHsmTests : IAsyncDisposable
 
                 if (start > 1)
                 {
-                    await Waiting
-                        .ForeverAsync(ending)
-                        .ConfigureAwait(
-                            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
-                        );
+                    await Waiting.ForeverAsync(ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
                 }
             },
             () => null
@@ -229,10 +225,7 @@ public sealed class MachineServerHsmTests : IAsyncDisposable
     private MachineServer ServerThat(MachineServer.Listen listen, Func<MachineSpeed?> readSpeed)
     {
         var reports = Task.FromException<ChildReport[]?>(new IOException());
-        return new(_hsms.Layout, _keeper, listen, _ => reports, Diagnose, NullLoggerFactory.Instance, _clock)
-        {
-            ReadSpeed = readSpeed,
-        };
+        return new(_hsms.Layout, _keeper, listen, _ => reports, Diagnose, NullLoggerFactory.Instance, _clock) { ReadSpeed = readSpeed };
     }
 
     private void AddEndpoint()

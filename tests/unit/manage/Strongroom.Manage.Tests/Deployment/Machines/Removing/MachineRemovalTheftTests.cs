@@ -35,11 +35,7 @@ public sealed class MachineRemovalTheftTests(TestHsm hsm)
 
         // The admins see all requests before the command waits for the first one.
         var progress = new ChosenSteps("find the machines", Approvals);
-        var both = new MachineRemoval(own.Layout, ["b", "c"], progress, TimeProvider.System)
-        {
-            IsStolen = true,
-            Waits = false,
-        };
+        var both = new MachineRemoval(own.Layout, ["b", "c"], progress, TimeProvider.System) { IsStolen = true, Waits = false };
         await Assert.ThrowsAsync<RefusalException>(() => both.RunAsync(TestContext.Current.CancellationToken));
         Assert.StartsWith("Line: The request 7 ", progress.Lines[^1]);
         Assert.Equal(QuorumService.Cluster, Assert.Single(own.Services));

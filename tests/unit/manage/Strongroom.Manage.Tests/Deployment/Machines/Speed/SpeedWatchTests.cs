@@ -159,6 +159,5 @@ public sealed class SpeedWatchTests(TestHsm hsm)
         Assert.Equal(expected, string.Join("; ", cluster.Members.Changes.Distinct()));
     }
 
-    private static FieldInfo Field(string name) =>
-        typeof(SpeedWatch).GetField(name, BindingFlags.NonPublic | BindingFlags.Instance)!;
+    private static FieldInfo Field(string name) => typeof(SpeedWatch).GetField(name, BindingFlags.NonPublic | BindingFlags.Instance)!;
 }

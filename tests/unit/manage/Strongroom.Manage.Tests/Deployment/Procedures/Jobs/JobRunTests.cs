@@ -404,8 +404,7 @@ public sealed class JobRunTests : IAsyncDisposable
         var job = OpenReceiver(AddHsm());
         List<(bool, bool)> areFree = [];
 
-        await new JobRun(_hsms.Layout, _hsms.Cluster, new RecordedHsmCommands(), new ReplacedSteps(Look))
-            .ContinueAsync(null, Cancel);
+        await new JobRun(_hsms.Layout, _hsms.Cluster, new RecordedHsmCommands(), new ReplacedSteps(Look)).ContinueAsync(null, Cancel);
 
         Assert.Equal((false, false), Assert.Single(areFree));
 
@@ -494,8 +493,10 @@ public sealed class JobRunTests : IAsyncDisposable
     }
 
     private Task<bool> StepAsync(Job job, Action step, CancellationToken cancel) =>
-        new JobWorker(_hsms.Layout, _hsms.Cluster, Run.Records, person: null, new ReplacedSteps(step))
-            .StepAsync(Run.Records.ProgressOf(job, _hsms.Stored), cancel);
+        new JobWorker(_hsms.Layout, _hsms.Cluster, Run.Records, person: null, new ReplacedSteps(step)).StepAsync(
+            Run.Records.ProgressOf(job, _hsms.Stored),
+            cancel
+        );
 
     private async Task ServeUntilAsync(LoggedLines log, Func<bool> isDone)
     {

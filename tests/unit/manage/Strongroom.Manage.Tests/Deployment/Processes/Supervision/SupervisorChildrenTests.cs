@@ -264,8 +264,7 @@ public sealed class SupervisorChildrenTests : IDisposable
     // Returns the arguments of the HSM's process.
     private string[] AddHsm() => [.. HsmLauncher.Program(_machine.Layout, _machine.AddHsm().Id, endsWithParent: true).Arguments];
 
-    private Supervisor Create(TimeProvider time, Layout? layout = null) =>
-        new(layout ?? _machine.Layout, time, NullLogger.Instance) { IsEmbedded = true };
+    private Supervisor Create(TimeProvider time, Layout? layout = null) => new(layout ?? _machine.Layout, time, NullLogger.Instance) { IsEmbedded = true };
 
     private Task<ChildReport[]?> AskAsync(SupervisorVerb verb) => SupervisorSocket.AskAsync(_machine.Layout, verb, Cancel);
 

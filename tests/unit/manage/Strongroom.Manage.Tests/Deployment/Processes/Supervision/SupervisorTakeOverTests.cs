@@ -104,11 +104,7 @@ public sealed class SupervisorTakeOverTests : IDisposable
     [Theory]
     [InlineData("0.2.0", "hsm", false)]
     [InlineData("0.11.0", "servers", true)]
-    public async Task Renewal_kills_no_release_that_renews_itself_or_whose_hsms_would_end(
-        string version,
-        string child,
-        bool isAwaited
-    )
+    public async Task Renewal_kills_no_release_that_renews_itself_or_whose_hsms_would_end(string version, string child, bool isAwaited)
     {
         using var foreign = new ForeignSupervisor(_machine, version, child);
         File.Delete(foreign.Program);

@@ -47,11 +47,7 @@ public sealed class LaunchedEtcdTests : EmptyDeployment
     [InlineData("ended\n\0", true, false)]
     [InlineData("ended\n", false, false)]
     [InlineData("ended\n", false, true)]
-    public async Task Stand_in_shares_the_files_of_the_options_before_etcd_starts(
-        string answer,
-        bool hasSucceeded,
-        bool isStopped
-    )
+    public async Task Stand_in_shares_the_files_of_the_options_before_etcd_starts(string answer, bool hasSucceeded, bool isStopped)
     {
         Guest.SkipWithoutAcls();
         var (key, data) = (Put($"clusters/{ClusterA}/member.key"), At($"clusters/{ClusterA}/data"));

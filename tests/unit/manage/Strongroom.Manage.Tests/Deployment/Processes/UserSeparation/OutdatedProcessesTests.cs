@@ -31,11 +31,7 @@ public sealed class OutdatedProcessesTests : IDisposable
     [InlineData("voter leader voter silent silent", true)]
     [InlineData("leader voter learner", true)]
     [InlineData("voter leader silent", true, 2)]
-    public async Task Member_is_needed_when_its_restart_would_end_the_majority(
-        string states,
-        bool expected,
-        int known = 5
-    )
+    public async Task Member_is_needed_when_its_restart_would_end_the_majority(string states, bool expected, int known = 5)
     {
         using var etcd = new ScriptedMembers(states);
         MemberView.Simulated = etcd;

@@ -249,13 +249,7 @@ public sealed class KmsRepairTests : IAsyncDisposable
         var serving = ScriptedMachine.Healthy with { SetAside = ["keys/a", "kmip-objects/b"] };
         _machine.AnswerKms = _ => time.GetTimestamp() < 14 ? damaged : serving;
         var layout = _machine.Layout;
-        var repair = new KmsRepair(
-            layout,
-            (_, text) => ApproveAsync(text),
-            (name, call, _) => CallAsync(name, call),
-            _machine,
-            time
-        );
+        var repair = new KmsRepair(layout, (_, text) => ApproveAsync(text), (name, call, _) => CallAsync(name, call), _machine, time);
 
         await repair.SetAsideAsync("again", Cancel);
 

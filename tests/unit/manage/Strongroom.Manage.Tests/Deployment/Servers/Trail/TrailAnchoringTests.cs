@@ -167,7 +167,6 @@ public sealed class TrailAnchoringTests : IAsyncDisposable
         Assert.Empty(await anchoring.FindDownAsync(Waiting.Limit, Cancel));
         Assert.Empty(await anchoring.FindDownAsync(TimeSpan.Zero, Cancel));
 
-        void Answer(MachineState state) =>
-            port.Answer = (200, JsonSerializer.Serialize(state, MachineJson.Default.MachineState));
+        void Answer(MachineState state) => port.Answer = (200, JsonSerializer.Serialize(state, MachineJson.Default.MachineState));
     }
 }

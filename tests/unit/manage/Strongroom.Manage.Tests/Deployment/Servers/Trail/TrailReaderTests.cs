@@ -239,8 +239,7 @@ public sealed class TrailReaderTests : WrittenTrail
         Assert.Null(FindBreak(DateTimeOffset.MinValue, hours: 77));
         Assert.Null(FindBreak(Clock.Start.AddDays(2), hours: 1000));
 
-        string? FindBreak(DateTimeOffset since, int hours) =>
-            logs.Verify(logs.Logs[1], since, Clock.Now, TimeSpan.FromHours(hours)).Break;
+        string? FindBreak(DateTimeOffset since, int hours) => logs.Verify(logs.Logs[1], since, Clock.Now, TimeSpan.FromHours(hours)).Break;
     }
 
     [Fact]

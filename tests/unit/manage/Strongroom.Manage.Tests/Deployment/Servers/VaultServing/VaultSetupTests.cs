@@ -316,8 +316,7 @@ public sealed class VaultSetupTests : IAsyncDisposable
         DevelopmentRecord.Default.Write(_machine.Layout);
         Assert.StartsWith("Development mode", await FindReasonAsync(), StringComparison.Ordinal);
 
-        async Task<string> FindReasonAsync() =>
-            (await Assert.ThrowsAsync<RefusalException>(() => Setup.ServeAsync(18200, Cancel))).Message;
+        async Task<string> FindReasonAsync() => (await Assert.ThrowsAsync<RefusalException>(() => Setup.ServeAsync(18200, Cancel))).Message;
     }
 
     [Fact]

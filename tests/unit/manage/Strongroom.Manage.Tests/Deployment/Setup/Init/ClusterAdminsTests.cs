@@ -148,8 +148,7 @@ public sealed class ClusterAdminsTests : IAsyncDisposable
         _site.Hsm.On((AttachRequest asked) => new AttachReply(asked.Ticket is { Length: > 0 }));
         _site.Hsm.On((BeginMfaLoginRequest _) => new BeginMfaLoginReply(challenge));
         _site.Note(
-            (LoginWithMfaRequest asked) =>
-                $"{Encoding.UTF8.GetString(asked.Pin.Span)} {IsSigned(challenge, asked.Signature)}",
+            (LoginWithMfaRequest asked) => $"{Encoding.UTF8.GetString(asked.Pin.Span)} {IsSigned(challenge, asked.Signature)}",
             new LoginWithMfaReply(new byte[1], 3600)
         );
 

@@ -222,8 +222,7 @@ public sealed class KmsEnrolmentTests
         public Task RunAsync() => RunInAsync(null);
 
         public Task RunInAsync(string? cluster) =>
-            new KmsEnrolment(Machine.Layout, () => Task.FromResult(Site.Connect()), ApproveAsync, Machine, Time)
-                .RunAsync(cluster, Cancel);
+            new KmsEnrolment(Machine.Layout, () => Task.FromResult(Site.Connect()), ApproveAsync, Machine, Time).RunAsync(cluster, Cancel);
 
         public async ValueTask DisposeAsync()
         {

@@ -50,7 +50,5 @@ public sealed class TrailJobsTests
 
     [Fact]
     public async Task Timeout_of_a_step_is_not_taken_for_a_stop() =>
-        await Assert.ThrowsAsync<OperationCanceledException>(() =>
-            _jobs.TryAsync("a", _ => throw new OperationCanceledException(), Cancel)
-        );
+        await Assert.ThrowsAsync<OperationCanceledException>(() => _jobs.TryAsync("a", _ => throw new OperationCanceledException(), Cancel));
 }

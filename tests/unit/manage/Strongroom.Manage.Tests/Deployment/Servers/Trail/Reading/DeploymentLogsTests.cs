@@ -227,12 +227,8 @@ public sealed class DeploymentLogsTests : IAsyncDisposable
     private Task<DeploymentLogs> FetchFormerAsync(DateTimeOffset signed, params (string Name, int Hours)[] machines)
     {
         var seconds = (ulong)signed.ToUnixTimeSeconds();
-        var anchors = Array.ConvertAll(machines, one =>
-            new WireTrailAnchor($"trail-{one.Name}", one.Name, $"hsm-{one.Name}", false, 5, seconds, new byte[32])
-        );
-        var departures = Array.ConvertAll(machines, one =>
-            new WireFormerHsm($"hsm-{one.Name}", (ulong)AuditTime.ToMicroseconds(signed.AddHours(one.Hours)))
-        );
+        var anchors = Array.ConvertAll(machines, one => new WireTrailAnchor($"trail-{one.Name}", one.Name, $"hsm-{one.Name}", false, 5, seconds, new byte[32]));
+        var departures = Array.ConvertAll(machines, one => new WireFormerHsm($"hsm-{one.Name}", (ulong)AuditTime.ToMicroseconds(signed.AddHours(one.Hours))));
         return DeploymentLogs.FetchAsync(_machine.Layout, null, (anchors, departures), _clock, Cancel);
     }
 

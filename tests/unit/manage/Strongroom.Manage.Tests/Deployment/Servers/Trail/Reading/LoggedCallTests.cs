@@ -298,8 +298,7 @@ public sealed class LoggedCallTests
     [Theory]
     [InlineData("""{"eventTime":"soon"}""")]
     [InlineData("""{"eventTime":"2030-01-01T00:00:00Z","eventName":"a","eventName":"b"}""")]
-    public void Line_with_a_bad_time_or_a_repeated_member_is_not_an_event(string line) =>
-        Assert.Null(LoggedCall.TryParse(line));
+    public void Line_with_a_bad_time_or_a_repeated_member_is_not_an_event(string line) => Assert.Null(LoggedCall.TryParse(line));
 
     [Theory]
     [InlineData("OK", true)]
