@@ -129,7 +129,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     /// <summary>Replaces the addresses of a cluster's HSMs. Everything else stays, including what a configure tool wrote.</summary>
     public static void SetHsms(Layout layout, string cluster, Hsm[] hsms)
     {
-        if (SavedJson.ReadNode(PathIn(layout)) is not JsonObject document || document["clusters"] is not JsonArray clusters)
+        if (ReadDocument(layout) is not JsonObject document || document["clusters"] is not JsonArray clusters)
         {
             return;
         }
@@ -145,8 +145,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     /// <summary>Replaces individual addresses of a cluster's HSMs, even if a configure tool wrote them. HSMs on other machines keep their addresses.</summary>
     public static void MoveHsms(Layout layout, string cluster, IReadOnlyDictionary<string, string> moved)
     {
-        // A damaged file must not keep the deployment from following its HSMs.
-        if (FindEntry(layout, cluster)?.Root is not JsonObject document || document["clusters"] is not JsonArray clusters)
+        if (!File.Exists(PathIn(layout)) || ReadDocument(layout) is not JsonObject document || document["clusters"] is not JsonArray clusters)
         {
             return;
         }
@@ -165,6 +164,18 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
 
     private static IEnumerable<JsonObject> EntriesOf(JsonArray clusters, string cluster) =>
         clusters.OfType<JsonObject>().Where(entry => entry["cluster_id"]?.GetValue<string>() == cluster);
+
+    private static JsonNode? ReadDocument(Layout layout)
+    {
+        try
+        {
+            return SavedJson.ReadNode(PathIn(layout));
+        }
+        catch (JsonException damaged)
+        {
+            throw new RefusalException($"{PathIn(layout)} can't be read: {damaged.Message}", "Correct the file.", damaged);
+        }
+    }
 
     private static void WriteDocument(Layout layout, JsonNode document) =>
         ApplicationFile.Write(layout, PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);

@@ -46,20 +46,6 @@ public sealed class HsmAddressesTests : IDisposable
         Assert.Matches("""(?s)"10\.0\.0\.9".*"127\.0\.0\.2".*"127\.0\.0\.1".*""", File.ReadAllText(ClientConfiguration.PathIn(Layout)));
     }
 
-    [Theory]
-    [InlineData("{")]
-    [InlineData("[]")]
-    [InlineData("""{"clusters":1}""")]
-    public void Damaged_file_of_the_clients_is_kept_and_the_deployment_still_follows(string damaged)
-    {
-        File.WriteAllText(ClientConfiguration.PathIn(Layout), damaged);
-
-        var moved = new HsmAddresses(Layout).Follow(new Dictionary<string, string> { [First] = "127.0.0.5" });
-
-        Assert.Equal([First], moved);
-        Assert.Equal(damaged, File.ReadAllText(ClientConfiguration.PathIn(Layout)));
-    }
-
     [Fact]
     public void Each_cluster_follows_only_its_own_HSMs_that_have_moved()
     {
@@ -163,7 +149,7 @@ public sealed class HsmAddressesTests : IDisposable
         File.WriteAllText(ClientConfiguration.PathIn(Layout), "{");
         var serving = new Dictionary<string, string> { [First] = "127.0.0.5" };
 
-        Assert.ThrowsAny<Exception>(() => new HsmAddresses(Layout).Follow(serving));
+        Assert.Throws<RefusalException>(() => new HsmAddresses(Layout).Follow(serving));
 
         Assert.Equal("127.0.0.1", DeploymentFile.Read(Layout).Hsms[0].Address);
     }
