@@ -2,11 +2,23 @@
 
 layer=$root/artifacts/system
 
+# The quick tests sync many thousands of small files, which is much cheaper in memory. Containers often have a small /dev/shm, or one
+# that can't hold programs.
+temporary_root() {
+    local free
+    free=$(df --output=avail -BG /dev/shm 2>/dev/null | tr -dc 0-9)
+    if [[ $tiers == quick && -w /dev/shm && ${free:-0} -ge 4 ]] && ! grep -q '^[^ ]* /dev/shm .*noexec' /proc/self/mounts; then
+        echo /dev/shm
+    else
+        echo /tmp
+    fi
+}
+
 # Waits for other runs in this clone, and gives this run its own temporary folder. The path is short, because tests put Unix sockets into it.
 begin_run() {
     mkdir -p artifacts && exec 9>artifacts/test.lock || fail "can't write to $root/artifacts. If root has built here, remove that folder"
     flock --nonblock 9 || { say "waiting for another ./test in this clone" && flock 9; }
-    run_folder=$(mktemp -d /tmp/srXXXX) && chmod 1777 "$run_folder" || exit 1
+    run_folder=$(mktemp -d "$(temporary_root)/srXXXX") && chmod 1777 "$run_folder" || exit 1
     export TMPDIR=$run_folder
     trap end_run EXIT
     trap 'exit 130' INT

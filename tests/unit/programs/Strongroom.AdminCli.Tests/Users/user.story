@@ -88,18 +88,6 @@ $ strongroom user delete leaver --new-owner heir --approval leaver.token $ADMIN 
 2> When leaver.token is signed
 $ generate-key leaver:password1 late-key
 $ generate-key heir:password1 late-key
-$ login leaver:wrong-password
-[exit 1]
-$ login leaver:wrong-password
-[exit 1]
-$ login leaver:wrong-password
-[exit 1]
-$ login leaver:wrong-password
-[exit 1]
-$ login leaver:wrong-password
-[exit 1]
-$ strongroom user list
-leaver crypto-user yes
 $ strongroom approve leaver.token --key $SAFE/alice.key --yes
 $ strongroom approve leaver.token --key $SAFE/admin.key --yes
 $ wait

@@ -19,7 +19,7 @@ public sealed class ReplacedCodeTests
     [Fact]
     public async Task Of_names_a_program_only_after_its_file_was_replaced()
     {
-        using var folder = new TemporaryDirectory();
+        using var folder = TemporaryDirectory.ForPrograms();
         var start = new ProcessStartInfo("/bin/sh", ["-c", """cp /bin/sh "$0" && exec "$0" -c 'echo started; read line'""", folder["sh"]])
         {
             RedirectStandardInput = true,

@@ -20,6 +20,7 @@ internal sealed class ForeignSupervisor : IDisposable
         }
         """;
 
+    private readonly TemporaryDirectory _programs = TemporaryDirectory.ForPrograms();
     private readonly Process _process;
 
     /// <param name="child">The name of the only program that it reports.</param>
@@ -27,7 +28,7 @@ internal sealed class ForeignSupervisor : IDisposable
     {
         var perl = SystemPrograms.Find("perl");
         Assert.SkipWhen(perl is null, "perl is not installed");
-        Program = machine.PathOf("supervisor");
+        Program = _programs["supervisor"];
         ChildReport[] reports = [new(child, ChildState.Waiting, 0, 1, "ended") { SenderVersion = version }];
         var answer = JsonSerializer.Serialize(reports, ChildJson.Default.ChildReportArray);
         var socket = Path.GetFileName(machine.Layout.SupervisorSocket);
@@ -60,5 +61,6 @@ internal sealed class ForeignSupervisor : IDisposable
         _process.Kill();
         _process.WaitForExit();
         _process.Dispose();
+        _programs.Dispose();
     }
 }

@@ -214,7 +214,8 @@ public sealed class SupervisorControlTests : IDisposable
     public async Task Replacement_of_the_supervisor_waits_for_servers_that_served_before(string command, string program, string scenario)
     {
         // The pid file names a copy of `sleep` whose file is deleted. A program counts as moved if it was started with an absolute path.
-        var (copy, clock, areBack) = (_machine.PathOf("sleep"), new TestClock(), false);
+        using var programs = TemporaryDirectory.ForPrograms();
+        var (copy, clock, areBack) = (programs["sleep"], new TestClock(), false);
         var name = program == "moved" ? copy : "sleep";
         using var pidFile = PidFile.TryTake(_machine.Layout, TimeProvider.System);
         using var holder = Process.Start(new ProcessStartInfo("/bin/bash", ["-c", "cp /bin/sleep \"$0\" && exec -a \"$1\" \"$0\" 1000", copy, name]))!;

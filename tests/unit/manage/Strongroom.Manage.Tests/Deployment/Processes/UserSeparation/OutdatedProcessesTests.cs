@@ -60,7 +60,8 @@ public sealed class OutdatedProcessesTests : IDisposable
     public async Task Child_with_a_replaced_program_is_restarted_but_only_etcd_without_its_supervisor(bool isEtcd)
     {
         var cancel = TestContext.Current.CancellationToken;
-        var (name, program, hsm) = (isEtcd ? MemberProgram.Name : ConsoleProgram.Name, _machine.PathOf("sleep"), _machine.AddHsm().Hsm);
+        using var programs = TemporaryDirectory.ForPrograms();
+        var (name, program, hsm) = (isEtcd ? MemberProgram.Name : ConsoleProgram.Name, programs["sleep"], _machine.AddHsm().Hsm);
         using var current = new NamedShell("current", []);
         using var child = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", "cp /bin/sleep \"$0\" && exec \"$0\" 1000", program]))!;
         try
@@ -149,7 +150,8 @@ public sealed class OutdatedProcessesTests : IDisposable
         MemberView.Simulated = etcd;
         _machine.AddMember();
         _machine.List.Keep(etcd.All);
-        var (program, usualPath) = (_machine.PathOf("etcd"), SystemPrograms.SearchPath);
+        using var programs = TemporaryDirectory.ForPrograms();
+        var (program, usualPath) = (programs["etcd"], SystemPrograms.SearchPath);
         string[] words = ["-c", "cp /bin/sleep \"$0\" && exec -a sleep \"$0\" 1000", program];
         using var member = Process.Start(new ProcessStartInfo("/bin/bash", words))!;
         try
