@@ -199,9 +199,10 @@ public sealed class KmsInBackups(Layout layout)
 
         // Lend the servers no file that the restored settings name, because the old servers could edit those settings.
         new LentFiles(layout).Begin(() => []);
+        _waiting.HoldBackEndpoint();
         _waiting.MoveServerFolders();
         _kms.SetShared(new ClusterStore(layout, cluster).IsEtcd);
-        var endpoint = new EndpointSetup(layout, time).Adopt(address, isTrial, out var isWhereItWas);
+        var endpoint = new EndpointSetup(layout, time).Adopt(address, isTrial, out var isWhereItWas, _waiting.FormerEndpoint.Read());
         _waiting.Delete();
         return (endpoint, isWhereItWas);
     }

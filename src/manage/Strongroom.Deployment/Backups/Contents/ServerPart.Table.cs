@@ -17,7 +17,7 @@ internal sealed record ServerPart(string Folder, params string[] Rebuilt)
     // Locks, drafts, and files of earlier releases whose content is in the records now.
     private static readonly string[] PassingEndings = [".lock", ".new", ".sock", ".imported", ".damaged"];
 
-    /// <summary>In the order in which they are restored. The endpoint is last, because it is served as soon as it exists.</summary>
+    /// <summary>In the order in which they are restored.</summary>
     public static ServerPart[] All { get; } =
     [
         new("kms", "identity.next", "rotation", "went-back", "undecided", "check-keys", "unusable-keys", "kmip-certificates", "kmip-scopes", "seed.json.result")

@@ -25,6 +25,9 @@ internal sealed class RestoredKmsFolder(Layout layout)
     // Exists if the waiting KMS replaces the one that the deployment had for the same cluster.
     private string ReplacesFile => Path.Combine(_folder, "replaces-kms");
 
+    /// <summary>The backup's endpoint.json, after <see cref="HoldBackEndpoint"/>.</summary>
+    public EndpointFiles FormerEndpoint => new(new Layout(Path.Combine(_folder, "former")));
+
     public bool Has(string serverFolder) => Path.Exists(Path.Combine(_folder, serverFolder));
 
     public string[] ReadMovedRecords() => IfPresent.ReadLines(Path.Combine(_folder, "moved-records"));
@@ -55,6 +58,19 @@ internal sealed class RestoredKmsFolder(Layout layout)
         {
             PrivateFile.Write(target, File.ReadAllText(restored), PrivateFile.Everyone);
             File.Delete(restored);
+        }
+    }
+
+    /// <summary>Keeps endpoint.json out of the move. Otherwise the servers could take the former address before the restore has chosen one.</summary>
+    public void HoldBackEndpoint()
+    {
+        if (new EndpointFiles(layout.RestoredKms) is { Exist: true } restored)
+        {
+            FormerEndpoint.CreateFolder();
+            DiskSync.Directory(_folder);
+            DiskSync.DirectoryOf(FormerEndpoint.Folder);
+            DurableFile.Rename(restored.RecordFile, FormerEndpoint.RecordFile);
+            DiskSync.Directory(restored.Folder);
         }
     }
 

@@ -113,9 +113,18 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     /// <param name="address">The new address, if clients on other machines can't use the old one; null for a loopback address.</param>
     /// <param name="isTrial">A trial must not answer production's clients, so it keeps only a loopback address.</param>
     /// <param name="isWhereItWas">Whether the endpoint has kept its address.</param>
-    internal EndpointRecord Adopt(IPAddress? address, bool isTrial, out bool isWhereItWas)
+    /// <param name="heldBack">The other deployment's endpoint.json, if it is not in place.</param>
+    internal EndpointRecord Adopt(IPAddress? address, bool isTrial, out bool isWhereItWas, EndpointRecord? heldBack = null)
     {
-        var record = _files.Read();
+        // An interrupted run has chosen the address, and the servers may use it already.
+        if (heldBack is not null && _files.Read() is { } adopted)
+        {
+            isWhereItWas = adopted.Address == heldBack.Address;
+            EndpointEnvironment.Write(layout);
+            return adopted;
+        }
+
+        var record = heldBack ?? _files.Read();
         if (record is { PlainHttp: true } && address is not null && !IPAddress.IsLoopback(address))
         {
             address = null;

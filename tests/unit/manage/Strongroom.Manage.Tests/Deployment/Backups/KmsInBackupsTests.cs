@@ -4,6 +4,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
@@ -159,6 +160,37 @@ public sealed class KmsInBackupsTests : IDisposable
 
         Assert.Equal(Cluster.Cluster, new KmsFiles(Layout).Read()?.Cluster);
         Assert.Empty(new EndpointFiles(Layout).Records.Read().Folders);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Endpoint_keeps_its_address_although_the_servers_start_during_an_interrupted_install(bool wasAdopted)
+    {
+        var (address, waiting, files) = (TestHsm.RandomLoopback(), new RestoredKmsFolder(Layout), new EndpointFiles(Layout));
+        var former = new EndpointRecord(EndpointRecord.CurrentFormat, $"{address}", 22260, EndpointRecord.DefaultRegion, PlainHttp: false);
+        Assert.True(Kms.TryReserve(Cluster));
+        CreateKms(Kms.Arrival, Cluster.Cluster);
+        new EndpointFiles(Layout.RestoredKms).CreateFolder();
+        new EndpointFiles(Layout.RestoredKms).Write(former);
+
+        // A folder in the place of the lock interrupts the first run after the move.
+        Directory.CreateDirectory(Path.Combine(Kms.Arrival, "endpoint", "endpoint.lock"));
+        Assert.NotNull(Record.Exception(() => Kms.Install(Cluster, null, TimeProvider.System)));
+        Directory.Delete(Path.Combine(files.Folder, "endpoint.lock"));
+        Assert.False(files.Exist);
+        using var servers = new System.Net.Sockets.TcpListener(address, former.Port);
+        if (wasAdopted)
+        {
+            new EndpointSetup(Layout, TimeProvider.System).Adopt(null, isTrial: false, out _, waiting.FormerEndpoint.Read());
+            servers.Start();
+        }
+
+        var installed = Kms.Install(Cluster, null, TimeProvider.System);
+
+        Assert.Equal((former.Address, true), (installed?.Endpoint.Address, installed?.IsWhereItWas));
+        Assert.Equal(former.Address, files.Read()?.Address);
+        Assert.False(waiting.Exists);
     }
 
     [Theory]
