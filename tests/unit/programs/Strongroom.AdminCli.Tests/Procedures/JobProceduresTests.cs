@@ -148,6 +148,10 @@ public sealed class JobProceduresTests
             var ciphertext = await machine.EncryptAsync();
             var before = await ListCertificatesAsync(machine);
 
+            // An HSM installs only a certificate that ends later, and certificates count in seconds.
+            var issued = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+            await Waiting.UntilAsync(() => DateTimeOffset.UtcNow.ToUnixTimeSeconds() > issued);
+
             await RunJobAsync(site, machine, run => new CertificateJob(run, withCluster: true).RunAsync(Cancel));
 
             Assert.Empty(before.Intersect(await ListCertificatesAsync(machine)));
