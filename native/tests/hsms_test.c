@@ -1,6 +1,7 @@
 // Which HSM the library chooses, from the configuration, the list that the cluster gives, and the HSMs that were lost.
 #include "cluster/hsms.h"
 #include "check.h"
+#include "cluster/cluster.h"
 
 static struct sr_cluster_config config;
 static struct sr_hsms hsms;
@@ -158,6 +159,35 @@ static void Calls_leave_the_best_HSM_only_when_that_saves_time(void) {
   CHECK_EQUAL(calls_at_the_best(30, OTHER_ZONE, RSA4096), 10);
 }
 
+// A reset ends the sessions and the login on an HSM. An HSM that was never used has neither.
+static void Reconnecting_resets_only_a_used_home_and_only_on_request(void) {
+  static struct sr_cluster cluster = {.lock = PTHREAD_MUTEX_INITIALIZER};
+  static const struct {
+    bool resets, was_used, needed_reset, needs_reset;
+  } rows[] = {
+      {true, true, false, true},
+      {true, false, false, false},
+      {false, true, false, false},
+      {false, true, true, true},
+  };
+  for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    configure(2, 1);
+    cluster.hsms = hsms;
+    struct sr_hsm *own = &cluster.hsms.all[0], *other = &cluster.hsms.all[1];
+    cluster.hsms.home = own->number;
+    own->was_used = rows[i].was_used;
+    own->needs_reset = rows[i].needed_reset;
+    other->was_used = true;
+    sr_cluster_reconnect_home(&cluster, rows[i].resets);
+    CHECK_EQUAL(own->needs_reset, rows[i].needs_reset);
+    CHECK_EQUAL(own->generation, hsms.all[0].generation + 1);
+    CHECK(!other->needs_reset);
+    sr_cluster_reset_others(&cluster);
+    CHECK_EQUAL(own->needs_reset, rows[i].needs_reset);
+    CHECK(other->needs_reset);
+  }
+}
+
 int main(void) {
   RUN(Instances_are_distributed_among_the_HSMs_in_the_file);
   RUN(List_adds_new_HSMs_and_removes_old_ones);
@@ -167,5 +197,6 @@ int main(void) {
   RUN(Every_HSM_is_tried_once_and_the_home_first);
   RUN(Home_with_state_is_left_only_after_long_and_recent_failures);
   RUN(Calls_leave_the_best_HSM_only_when_that_saves_time);
+  RUN(Reconnecting_resets_only_a_used_home_and_only_on_request);
   return CHECK_END();
 }

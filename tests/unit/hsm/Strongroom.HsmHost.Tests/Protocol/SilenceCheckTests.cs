@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Strongroom.Client;
@@ -141,6 +142,23 @@ public sealed class SilenceCheckTests : IAsyncLifetime
         await ExamineAsync(outageAfter: 2 * Patience);
 
         Assert.Equal(("peer: no HSM has answered for 120 s", false), (await FailureOfAsync(_atHome), _silent.Hsm!.IsDown));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Silent_HSM_gets_more_time_when_HSMs_were_slow_recently(bool isHome)
+    {
+        var (silent, stopped) = isHome ? (_lone.Hsm, _other) : (_other, _lone.Hsm);
+        silent.IsSilent = true;
+        stopped.IsStopped = true;
+        var begun = Stopwatch.GetTimestamp();
+        _connector.Hellos.Note(TimeSpan.FromMilliseconds(250));
+
+        await ExamineAsync(outageAfter: 2 * Patience);
+
+        // A probe waits four times as long as the slowest Hello. There is no upper limit, so a slow machine passes too.
+        Assert.InRange(Stopwatch.GetElapsedTime(begun), TimeSpan.FromSeconds(1), TimeSpan.MaxValue);
     }
 
     private static async Task<string> FailureOfAsync(Task call) => (await Assert.ThrowsAsync<HsmUnreachableException>(() => call)).Message;

@@ -28,6 +28,29 @@ public sealed class InitCommandTests
         Assert.Null(chosen.Etcd);
     }
 
+    [Theory]
+    [InlineData("init", "stored")]
+    [InlineData("init --answers given.json", "given")]
+    public async Task Stored_answers_are_used_only_when_no_file_is_given(string line, string used)
+    {
+        using var folder = new IdleFolder();
+        var answers = new InitAnswers
+        {
+            Organisation = "Example",
+            Ceremony = "roots",
+            Ca = "ca",
+        };
+
+        // Neither mode is valid, so the refusal shows which answers were read.
+        (answers with { Mode = "stored" }).Write(InitAnswers.FileOf(folder.Layout));
+        (answers with { Mode = "given" }).Write(Path.GetFullPath("given.json"));
+        var (output, cancel) = (new CommandOutput(), TestContext.Current.CancellationToken);
+
+        await output.CollectAsync(() => CommandRun.RunAsync(RealCommands.Root, line.Split(' '), cancel));
+
+        Assert.Contains($"\"mode\" is NON_FIPS or FIPS, not {used}.", output.Errors, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Named_etcd_is_kept_for_a_run_without_options()
     {

@@ -100,6 +100,21 @@ public sealed class KmipCommandTests
         Assert.StartsWith("""RevokeKmipClient {"ClientName":"db","Fingerprint":"abcd"}""", kms.Requests, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("kmip client list", """{"Clients": []}""")]
+    [InlineData("kmip scope list", """{"Scopes": []}""")]
+    [InlineData("kmip object delete 1", """{"ObjectId": "1", "Scope": "s", "DeletionDate": 86400}""")]
+    public async Task Throttled_request_is_repeated(string line, string answer)
+    {
+        await using var kms = new ScriptedKms();
+        var expected = await kms.RunAsync(line, answer);
+        var request = kms.Requests;
+
+        var printed = await kms.RunAsync(line, ScriptedKms.Throttled, answer);
+
+        Assert.Equal((expected.Text, $"{request}\n{request}"), (printed.Text, kms.Requests));
+    }
+
     [Fact]
     public async Task New_client_is_printed_with_the_settings_of_its_product()
     {

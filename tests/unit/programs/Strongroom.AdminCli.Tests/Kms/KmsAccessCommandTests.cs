@@ -13,6 +13,16 @@ public sealed class KmsAccessCommandTests
         """;
 
     [Fact]
+    public async Task Show_repeats_a_throttled_request()
+    {
+        await using var kms = new ScriptedKms();
+
+        var printed = await kms.RunAsync("kms access show alias/a", ScriptedKms.Throttled, Report);
+
+        Assert.Contains("ann policy by day", printed.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Show_asks_in_the_region_of_the_key_and_prints_the_whole_report()
     {
         await using var kms = new ScriptedKms();

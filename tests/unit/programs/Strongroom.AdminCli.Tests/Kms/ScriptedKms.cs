@@ -11,6 +11,9 @@ namespace Strongroom.AdminCli.Tests.Kms;
 /// <summary>A deployment whose endpoint gives prepared answers, and remembers the requests.</summary>
 internal sealed class ScriptedKms : IAsyncDisposable
 {
+    /// <summary>The answer that refuses a request because of the rate limit.</summary>
+    public const string Throttled = """{"__type": "ThrottlingException"}""";
+
     private readonly TemporaryDirectory _folder = new();
     private readonly ConcurrentQueue<string> _answers = [];
     private readonly ConcurrentQueue<string> _requests = [];
@@ -53,6 +56,8 @@ internal sealed class ScriptedKms : IAsyncDisposable
         var input = await JsonNode.ParseAsync(context.Request.Body, cancellationToken: context.RequestAborted);
         _requests.Enqueue($"{context.Request.Headers["X-Amz-Target"].ToString().Split('.')[^1]} {input!.ToJsonString()}");
         Region = context.Request.Headers.Authorization.ToString().Split('/')[2];
-        await context.Response.WriteAsync(_answers.TryDequeue(out var answer) ? answer : "{}", context.RequestAborted);
+        var answer = _answers.TryDequeue(out var prepared) ? prepared : "{}";
+        context.Response.StatusCode = answer == Throttled ? StatusCodes.Status400BadRequest : StatusCodes.Status200OK;
+        await context.Response.WriteAsync(answer, context.RequestAborted);
     }
 }

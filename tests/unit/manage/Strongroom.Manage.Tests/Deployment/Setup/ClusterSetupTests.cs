@@ -178,11 +178,15 @@ public sealed class ClusterSetupTests : IAsyncDisposable
             return new("", "", "", "", "", "");
         });
         await using var choices = new Choices(_site.Layout, _site) { State = state };
+        var step = await PrepareAsync(choices, "start-hsm");
+        var replacement = _site.Cluster with { Cluster = "cluster-replacement" };
+        choices.Replacement = replacement;
 
-        await (await PrepareAsync(choices, "start-hsm")).Run(Cancel);
+        await step.Run(Cancel);
 
         var created = Assert.Single(DeploymentFile.Read(_site.Layout).Hsms);
         Assert.NotEqual(_site.Hsm.Name, created.Hsm);
+        Assert.Equal((replacement.Cluster, replacement.Cluster), (created.Cluster, choices.Cluster.Cluster));
         Assert.Equal($"start {_site.Hsm.Name}; start {created.Hsm}", _site.Calls);
         Assert.False(folder.IsUnfinished(_site.Cluster));
         Assert.Contains($"ended while it created {_site.Cluster.Cluster}.", _site.Printed, StringComparison.Ordinal);
@@ -216,6 +220,8 @@ public sealed class ClusterSetupTests : IAsyncDisposable
     {
         public HsmRunState State { get; init; } = HsmRunState.Active;
 
+        public DeployedCluster? Replacement { get; set; }
+
         public override string Command => "init";
 
         public override bool WantsKms => wantsKms;
@@ -225,7 +231,7 @@ public sealed class ClusterSetupTests : IAsyncDisposable
 
         public override ProcedureStep[] LastSteps => [];
 
-        public override Task<DeployedCluster> PrepareClusterAsync(CancellationToken cancel) => Task.FromResult(site.Cluster);
+        public override Task<DeployedCluster> PrepareClusterAsync(CancellationToken cancel) => Task.FromResult(Replacement ?? site.Cluster);
 
         public override NewHsm ChooseHsm(DeployedCluster cluster, int index) => new(RootsOfTrust.InFile, "a", "");
 

@@ -136,6 +136,21 @@ public sealed class RestoredRepositoryTests : IDisposable
     }
 
     [Theory]
+    [InlineData(1, false)]
+    [InlineData(3, true)]
+    public async Task Own_newest_backup_decides_when_another_cluster_is_listed_first(int daysOld, bool isReplaced)
+    {
+        _site.Put(Entry('a', 2), key: OtherKey);
+        _site.Put(Entry('b', daysOld) with { Content = OtherCluster });
+        var listed = await ListedBackup.ListAsync(_site.Settings, Cancel);
+        ListedBackup[] otherFirst = [.. listed.OrderBy(backup => backup.Entry!.Content == Cluster)];
+
+        Assert.Null(await _restored.ChooseKeyAsync(_site.Settings, otherFirst, OtherText, Cancel));
+
+        Assert.Equal(isReplaced ? OtherKey : RegionKey, _site.Regions.ReadKey(Region));
+    }
+
+    [Theory]
     [InlineData(Maker, false, true, true)]
     [InlineData(Maker, true, true, true)]
     [InlineData(Maker, false, false, false)]

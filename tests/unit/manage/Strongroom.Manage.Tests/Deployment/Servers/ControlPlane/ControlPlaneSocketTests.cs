@@ -71,6 +71,18 @@ public sealed class ControlPlaneSocketTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Callers_beyond_the_limit_of_connections_wait_for_their_turn()
+    {
+        Task<string> asking;
+        using (await IdleCallers.ConnectAsync(_folder["s"], Cancel))
+        {
+            asking = _control.AskAsync(ControlRequests.ReadEndpointCa, "last", Cancel);
+        }
+
+        Assert.Equal("<last>", await asking);
+    }
+
+    [Fact]
     public async Task Request_over_the_limit_gets_no_answer()
     {
         var text = new string('a', ControlPlaneSocket.MaxRequest + 10_000);

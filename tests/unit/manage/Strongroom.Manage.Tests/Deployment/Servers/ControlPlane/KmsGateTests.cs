@@ -50,6 +50,29 @@ public sealed class KmsGateTests
         await serving;
     }
 
+    [Fact]
+    public async Task Callers_beyond_the_limit_of_connections_wait_for_their_turn()
+    {
+        using var machine = new MachineFolder();
+        Directory.CreateDirectory(Path.GetDirectoryName(machine.Layout.EtcdGateSocket)!);
+        using var gate = new KmsGate(machine.Layout, UnixUser.Own);
+        using var stop = new CancellationTokenSource();
+        var serving = gate.ServeAsync(_ => { }, stop.Token);
+        var (file, store) = (machine.PathOf("missing.pem"), $"{TestHsm.Cluster}-kms");
+        var path = gate.Open(new(TestHsm.Cluster, "FIPS", default), $"etcd://{TestHsm.RandomLoopback()}:2379/{store}?ca={file}&cert={file}&key={file}");
+
+        Task<string> asking;
+        using (await IdleCallers.ConnectAsync(path, TestContext.Current.CancellationToken))
+        {
+            // The gate refuses an empty call without connecting to etcd.
+            asking = AskAsync(path, new byte[sizeof(int)]);
+        }
+
+        Assert.Contains($"can use only the store {store}", await asking, StringComparison.Ordinal);
+        await stop.CancelAsync();
+        await serving;
+    }
+
     [Theory]
     [InlineData(true, 1, Put, true)]
     [InlineData(true, 0, Put, false)]

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Servers.Trail.Delivering;
+using Strongroom.Manage.Tests.Deployment.Processes;
 
 namespace Strongroom.Manage.Tests.Deployment.Servers.Trail.Delivering;
 
@@ -21,6 +22,25 @@ public sealed class TrailJobsTests
         await _jobs.TryAsync("a", _ => Task.CompletedTask, Cancel);
 
         Assert.Equal((false, true), (_jobs.Fails("a"), _jobs.Fails("b")));
+    }
+
+    [Theory]
+    [InlineData("a:full a:full", "a:full")]
+    [InlineData("a:full a:damaged a:damaged a:full", "a:full a:damaged a:full")]
+    [InlineData("a:full b:full a:full", "a:full b:full")]
+    [InlineData("a:full a:ok a:full", "a:full a:full")]
+    public async Task Failure_is_logged_unless_it_repeats_the_last_result_of_its_job(string results, string logged)
+    {
+        var log = new LoggedLines();
+        var jobs = new TrailJobs(log);
+
+        foreach (var result in results.Split(' ').Select(word => word.Split(':')))
+        {
+            var (job, cause) = (result[0], result[1]);
+            await jobs.TryAsync(job, _ => cause == "ok" ? Task.CompletedTask : throw new IOException(cause), Cancel);
+        }
+
+        Assert.Equal(logged.Split(' '), log.Lines.Select(line => line.Replace(" fails, and is tried again: ", ":", StringComparison.Ordinal)));
     }
 
     [Fact]
