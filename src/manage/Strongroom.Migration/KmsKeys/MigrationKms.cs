@@ -7,7 +7,7 @@ namespace Strongroom.Migration.KmsKeys;
 internal sealed class MigrationKms(KmsAccess access, TimeProvider time, CancellationToken cancel) : IDisposable
 {
     public const string Bypass = "BypassPolicyLockoutSafetyCheck";
-    private readonly KmsConnection _connection = new(access, time, KmsRetries.Throttled);
+    private readonly KmsConnection _connection = new(access, time);
 
     /// <summary>The KMS generates such a key for each import, which takes most of the time.</summary>
     public string WrappingSpec { get; init; } = "RSA_3072";

@@ -100,7 +100,7 @@ internal static class KmipCommand
             async (parsed, cancel) =>
             {
                 var access = OwnKms.AccessOf(parsed.Layout());
-                using var kms = new KmsConnection(access, retries: KmsRetries.Throttled);
+                using var kms = new KmsConnection(access);
                 await run(parsed, kms, cancel);
             },
             [CommandLineOptions.Directory, .. options]

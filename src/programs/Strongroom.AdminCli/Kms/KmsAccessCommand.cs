@@ -29,7 +29,7 @@ internal static class KmsAccessCommand
     {
         var access = OwnKms.AccessOf(parsed.Layout());
         var region = parsed.GetValue(Key)!.Split(':') is ["arn", _, "kms", var named, ..] && RegionName.IsValid(named) ? named : access.Region;
-        using var kms = new KmsConnection(access with { Region = region }, retries: KmsRetries.Throttled);
+        using var kms = new KmsConnection(access with { Region = region });
         var report = await kms.CallJsonAsync("DescribeKeyAccess", new() { ["KeyId"] = parsed.GetValue(Key) }, cancel);
         var rows =
             from section in (string[])["Access", "OtherAccounts"]

@@ -11,13 +11,14 @@ namespace Strongroom.Aws.Clients;
 /// Sends requests to a KMS, either Strongroom's or AWS's. The AWS SDK can't replace this class: it reads plaintext keys into strings, which can't be
 /// cleared, and it lacks Strongroom's own operations, such as CreateKeyWithId.
 /// </summary>
-/// <param name="retries">Null: each request is sent only once.</param>
+/// <param name="retries">Null: only throttled requests are repeated.</param>
 public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, KmsRetries? retries = null) : IDisposable
 {
     private const int MaxAnswerSize = 1 << 20;
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(20);
     private readonly TimeProvider _time = time ?? TimeProvider.System;
+    private readonly KmsRetries _retries = retries ?? KmsRetries.Throttled;
     private readonly RequestSigner _signer = new(access.AccessKeyId, access.Secret, access.Region, "kms", access.SessionToken);
     private readonly HttpClient _http = new(PrivateCa.Handler(access.Authorities)) { Timeout = Within, MaxResponseContentBufferSize = MaxAnswerSize };
 
@@ -25,16 +26,16 @@ public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, K
     /// <exception cref="KmsClientException">The KMS refused the request or does not answer.</exception>
     public async Task<byte[]> CallAsync(string operation, JsonObject input, CancellationToken cancel)
     {
-        var pause = new RetryPause(retries?.FirstPause ?? default, MaxPause);
+        var pause = new RetryPause(_retries.FirstPause, MaxPause);
         for (var attempt = 1; ; attempt++)
         {
             try
             {
                 return await SendAsync(operation, input, cancel);
             }
-            catch (KmsClientException failed) when (attempt < retries?.Attempts && retries.AppliesTo(failed))
+            catch (KmsClientException failed) when (attempt < _retries.Attempts && _retries.AppliesTo(failed))
             {
-                var jitter = retries.HasJitter ? RandomNumberGenerator.GetInt32(50, 101) / 100.0 : 1;
+                var jitter = _retries.HasJitter ? RandomNumberGenerator.GetInt32(50, 101) / 100.0 : 1;
                 await Task.Delay(pause.Length * jitter, _time, cancel);
                 pause = pause.Next;
             }

@@ -24,7 +24,7 @@ public sealed class KmsConnectionTests
             await http.Response.WriteAsync(answers[requests.Count - 1], http.RequestAborted);
         });
         var access = new KmsAccess(server.Url, "xx-central-1", "id", "secret", sessionToken, null);
-        using var kms = new KmsConnection(access, retries: KmsRetries.Throttled with { FirstPause = TimeSpan.Zero });
+        using var kms = new KmsConnection(access);
 
         var keys = await kms.ListAsync("ListKeys", "Keys", [], TestContext.Current.CancellationToken);
 
