@@ -193,6 +193,28 @@ public sealed class SpreadingTests : IAsyncLifetime
         Assert.False(Spreading.IsAboutData(new("Perform", Ckr.KeyHandleInvalid, "")));
     }
 
+    // This covers every request of the protocol, including future ones. A default request names no session object.
+    [Fact]
+    public void Every_request_stays_at_home_unless_it_is_listed_here()
+    {
+        string[] stateless =
+        [
+            nameof(GenerateRandomRequest),
+            nameof(OpenDataRequest),
+            nameof(PerformForRequest),
+            nameof(PerformRequest),
+            nameof(ResealDataRequest),
+            nameof(SealDataRequest),
+            nameof(SealKeyPairRequest),
+            nameof(UseKeyTokenRequest),
+        ];
+        var requests = typeof(PerformRequest).Assembly.GetTypes().Where(type => type.GetInterface(typeof(IWireRequest<,>).Name) is not null);
+
+        var spread = requests.Where(type => Spreading.MayGoAnywhere(Activator.CreateInstance(type)));
+
+        Assert.Equal(stateless, spread.Select(type => type.Name).Order(StringComparer.Ordinal));
+    }
+
     private Task<FakeHsm> SignBesideSilentHomeAsync(ulong key = TokenKey)
     {
         foreach (var connection in _client.Connections.Where(open => open.Hsm!.Id == _home.Id))

@@ -84,6 +84,20 @@ public sealed class VerifyTrailCommandTests
         );
     }
 
+    [Fact]
+    public async Task Json_has_the_head_of_each_signed_log()
+    {
+        var first = new AuditHead("cluster-abcdefghijk", "log-a", 1, 7, default, DateTimeOffset.UnixEpoch, new byte[] { 1 });
+        AuditHead[] heads = [first, first with { Hsm = "log-b", Sequence = 8 }, first with { Hsm = "log-c", Sequence = 9 }];
+
+        var printed = await ReportAsync("--json", [SignedLog(heads[0]), ("unsigned", new()), SignedLog(heads[1]), SignedLog(heads[2])], []);
+
+        Assert.Equal(heads.Select(head => head.ToJson()), JsonNode.Parse(printed.Results)!["heads"]!.AsArray().Select(head => head!.ToJsonString()));
+
+        static (string, TrailVerdict) SignedLog(AuditHead head) =>
+            (head.Hsm, new() { Newest = new(new(head.Hsm, "machine", "server", "part", 0, 0, "", ""), new(default, "hsm", head)) });
+    }
+
     [Theory]
     [InlineData("", "expired")]
     [InlineData("--keep-log-days 1", "expired")]

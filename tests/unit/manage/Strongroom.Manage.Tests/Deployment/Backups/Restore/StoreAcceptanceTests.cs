@@ -2,8 +2,10 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Procedures;
+using Strongroom.Manage.Tests.Deployment.Processes;
 using static Strongroom.Manage.Tests.Deployment.Backups.BackupSite;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups.Restore;
@@ -29,7 +31,11 @@ public sealed class StoreAcceptanceTests : IDisposable
     [Fact]
     public async Task Acceptance_is_refused_when_the_restore_has_open_steps()
     {
-        var refusal = await Assert.ThrowsAsync<RefusalException>(() => _acceptance.RunAsync(Cancel));
+        // Without these, an acceptance that is not refused would start a real supervisor, and wait for it on the stopped clock.
+        using var pidFile = PidFile.TryTake(_site.Layout, TimeProvider.System);
+        await using var supervisor = new ScriptedSupervisor(_site.Layout.SupervisorSocket);
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => _acceptance.RunAsync(Cancel).WaitAsync(Waiting.Limit, Cancel));
 
         Assert.Contains("Its last step was to install the KMS", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("--backup x.backup", refusal.Remedy, StringComparison.Ordinal);

@@ -123,5 +123,24 @@ public sealed class InvitationTests : IDisposable
         Assert.Equal(ofToken.Message, ofOffer.Message);
     }
 
+    [Fact]
+    public async Task Invitation_is_refused_when_this_machine_is_not_ready_within_30_seconds()
+    {
+        await using var hsms = new ScriptedHsms();
+        hsms.Folder.AddMember();
+        hsms.Add("file");
+
+        // The list of machines is empty, so nothing connects to a port.
+        var inviting = new Invitation(hsms.Layout, hsms.Folder.List, _clock).CreateAsync(TimeSpan.FromHours(1), Cancel);
+        await _clock.NextWaitAsync();
+        _clock.Advance(TimeSpan.FromSeconds(30));
+        await _clock.NextWaitAsync();
+        _clock.Advance(TimeSpan.FromSeconds(1));
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => inviting.WaitAsync(Waiting.Limit, Cancel));
+        Assert.StartsWith("This machine does not answer on port", refusal.Message);
+        Assert.StartsWith("strongroom status", refusal.Remedy);
+    }
+
     private string CreateToken() => JoinToken.Create(_machine.Cluster.Id, _machine.List.Files, _clock.Now.AddHours(1)).Text;
 }

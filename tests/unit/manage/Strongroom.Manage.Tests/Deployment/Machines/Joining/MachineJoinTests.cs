@@ -2,11 +2,13 @@ using System.Net;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Manage.Tests.Deployment.Procedures;
+using Strongroom.Manage.Tests.Deployment.Processes;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines.Joining;
 
@@ -14,6 +16,7 @@ public sealed class MachineJoinTests : IDisposable
 {
     private readonly MachineFolder _machine = new();
     private readonly RecordedHsmCommands _commands = new() { Succeeds = false };
+    private readonly TestClock _clock = new();
 
     public void Dispose() => _machine.Dispose();
 
@@ -100,9 +103,34 @@ public sealed class MachineJoinTests : IDisposable
         Assert.Equal(gets, line.Contains("--fips-module /fips.so --fips-config /fips.cnf", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task Join_is_refused_when_the_machine_does_not_serve_within_two_minutes()
+    {
+        _machine.Save(_machine.Cluster);
+        using var pidFile = PidFile.TryTake(_machine.Layout, TimeProvider.System);
+        await using var supervisor = new ScriptedSupervisor(_machine.Layout.SupervisorSocket);
+
+        // Add the member only when the supervisor is asked. If it existed earlier, the test would need an installed etcd.
+        supervisor.Children = () =>
+        {
+            _machine.AddMember();
+            return [];
+        };
+
+        var joining = JoinOf(new(null, "z", "")).RunStepAsync("await-service");
+        await _clock.NextWaitAsync();
+        _clock.Advance(TimeSpan.FromMinutes(2));
+        await _clock.NextWaitAsync();
+        _clock.Advance(TimeSpan.FromSeconds(1));
+
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => joining.WaitAsync(Waiting.Limit, TestContext.Current.CancellationToken));
+        Assert.Equal("new is admitted, but does not serve yet: the list of machines lacks it.", refusal.Message);
+        Assert.StartsWith("strongroom status", refusal.Remedy);
+    }
+
     private Procedure JoinOf(NewHsm wanted)
     {
         var token = new JoinToken(_machine.Cluster.Id, default, [], "secret");
-        return new MachineJoin(_machine.Layout, IPAddress.Parse("127.0.0.2"), token, "new", wanted, _commands, _machine, new TestClock()).Procedure;
+        return new MachineJoin(_machine.Layout, IPAddress.Parse("127.0.0.2"), token, "new", wanted, _commands, _machine, _clock).Procedure;
     }
 }
