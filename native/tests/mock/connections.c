@@ -21,6 +21,7 @@ _Thread_local uint64_t mock_instance;
 static pthread_mutex_t reply_lock = PTHREAD_MUTEX_INITIALIZER;  // requests are answered one at a time
 
 static _Thread_local sr_writer withheld;
+static _Thread_local bool is_attached;
 
 struct connection {
   int fd, address;
@@ -85,6 +86,9 @@ static bool serve_frame(sr_writer *w, const uint8_t *frame, size_t size) {
   atomic_fetch_add(&mock_control->frames, 1);
   atomic_fetch_add(&mock_control->counts[q.function & 255], 1);
   mock_control->notices += q.id == 0 && q.function != SR_FUNCTION_ECHO;
+  // Like the HSM, the mock closes a connection that sends any request but Hello before Attach.
+  if (q.function == SR_FUNCTION_ATTACH) is_attached = true;
+  if (!is_attached && q.function != SR_FUNCTION_HELLO) return false;
   int fault = due_fault(q.function);
   if (fault == MOCK_CLOSE) return false;
   if (fault == MOCK_WRONG_ID) q.id += 1000000;
