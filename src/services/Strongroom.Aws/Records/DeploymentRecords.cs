@@ -93,6 +93,15 @@ public sealed class DeploymentRecords(string folder)
         throw new IdentityException("Nothing was changed: for a minute, other changes of the shared records came first. Repeat the command.");
     }
 
+    /// <summary>Makes the next read look at the file. Call it after the folder was replaced.</summary>
+    public void Invalidate()
+    {
+        lock (_lock)
+        {
+            _last = null;
+        }
+    }
+
     public LocalRecords? TryReadLocal()
     {
         try

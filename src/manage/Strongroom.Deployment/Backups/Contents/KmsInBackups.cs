@@ -201,6 +201,7 @@ public sealed class KmsInBackups(Layout layout)
         new LentFiles(layout).Begin(() => []);
         _waiting.HoldBackEndpoint();
         _waiting.MoveServerFolders();
+        _endpoint.Records.Invalidate();
         _kms.SetShared(new ClusterStore(layout, cluster).IsEtcd);
         var endpoint = new EndpointSetup(layout, time).Adopt(address, isTrial, out var isWhereItWas, _waiting.FormerEndpoint.Read());
         _waiting.Delete();
