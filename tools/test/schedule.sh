@@ -20,7 +20,8 @@ start_suite() { # NAME
         [ "$tier" = quick ] || export STRONGROOM_SYSTEM_TESTS=1 Ahead=true PATH=$conda_programs:$PATH
         # Other suites can start before the programs exist. They use those beside their tests, also on a machine that has built them earlier.
         [[ " ${waits_for[$1]} " != *" "@(programs|signed-packages)" "* ]] || export STRONGROOM_PROGRAMS=$programs
-        [ "$tier" != quick ] || export DOTNET_EnableWriteXorExecute=0 # .NET then compiles faster
+        # .NET then compiles faster and only once, and collects garbage less often.
+        [ "$tier" != quick ] || export DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCounting=0 DOTNET_GCgen0size=4000000
         eval "${command_of[$1]}"
     ) >"$logs/$1.log" 2>&1 </dev/null 9>&- &
     set +m

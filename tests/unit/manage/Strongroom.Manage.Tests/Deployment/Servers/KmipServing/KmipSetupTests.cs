@@ -54,7 +54,7 @@ public sealed class KmipSetupTests : IAsyncLifetime
             new(ChildReport.KmipName, ChildState.Running, 0, 1, "") { Address = $"{_address}:15696" },
         ];
         _server = await ScriptedServer.StartAsync(AnswerAsync);
-        _kms = new(new KmsAccess(_server.Url, "xx-central-1", "id", "secret", null, null));
+        _kms = new(new KmsAccess(_server.Url, "xx-central-1", "id", "secret", null, null), retries: KmsRetries.Throttled with { FirstPause = TimeSpan.Zero });
     }
 
     public async ValueTask DisposeAsync()
