@@ -1,13 +1,15 @@
 # The functions that the rows of tests/suites.txt call. Sourced by ./test. Each runs in a subshell, with $suite and $tier set to its row's name and tier.
 
-# The analyzers nearly double the compiler's time, so the quick tier leaves them out.
+# The analyzers, and the checks of null values and of comments, only find warnings. They double the compiler's time, so the quick tier leaves them out.
 build_projects() {
-    local project files=
-    [ "$tiers" != quick ] || export RunAnalyzers=false
+    local project files='' options=()
+    [ "$tiers" != quick ] || options=(-p:RunAnalyzers=false -p:Features=run-nullable-analysis=never -p:GenerateDocumentationFile=false)
+    # The compiler then collects its garbage on one thread, and only after each 256 MiB.
+    export DOTNET_gcServer=0 DOTNET_GCgen0size=10000000
     # Some CI images turn the compiler's server off, so each project starts a new compiler. Our server ends with the run.
     export UseSharedCompilation=true
     for project in $(printf '%s\n' "${projects[@]}" | sort -u); do files+="$root/$project/${project##*/}.csproj;"; done
-    Projects=$files sdk msbuild tools/Projects.proj -restore -maxCpuCount -nodeReuse:false -nologo -verbosity:quiet
+    Projects=$files sdk msbuild tools/Projects.proj -restore -maxCpuCount -nodeReuse:false -nologo -verbosity:quiet "${options[@]}"
 }
 
 # The system tests start hundreds of programs, and the packages contain them. So they are compiled ahead of time.

@@ -139,7 +139,9 @@ internal sealed class InProcessSupervisor(Layout layout, Func<string, ILoggerFac
     {
         using var loggers = loggersOf(id.Value);
         using var state = StateDirectory.Open(layout.Hsm(id));
-        await using var hsm = new HsmLifecycle(state, loggers, TimeProvider.System);
+
+        // Listing the thousands of mappings of a test's process would take longer than the rest of a report.
+        await using var hsm = new HsmLifecycle(state, loggers, TimeProvider.System) { FindReplacedCode = () => [] };
         await using var control = ControlListener.Start(state.ControlSocket, hsm, loggers.CreateLogger(""));
         await hsm.StartAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var cause = await hsm.Failed.WaitAsync(stop);

@@ -3,15 +3,15 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Strongroom.Tests;
 
-/// <summary>A CA for tests: the root of a key ceremony, or a customer's CA.</summary>
+/// <summary>A CA for tests: the root of a key ceremony, or a customer's CA. P-256 is the default, because P-384 is ten times slower.</summary>
 internal sealed class TestAuthority : IDisposable
 {
     private readonly X509Certificate2 _certificate;
 
-    public TestAuthority(string name, ECCurve? curve = null, HashAlgorithmName? hash = null, TestAuthority? issuer = null)
+    public TestAuthority(string name, ECCurve? curve = null, TestAuthority? issuer = null)
     {
-        using var key = ECDsa.Create(curve ?? ECCurve.NamedCurves.nistP384);
-        var request = new CertificateRequest($"CN={name}", key, hash ?? HashAlgorithmName.SHA384);
+        using var key = ECDsa.Create(curve ?? ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA384);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
         if (issuer is null)

@@ -66,6 +66,9 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         Jobs = new JobSteps(state, _running, RootOfTrust, Creation, _steps);
     }
 
+    /// <summary>Lists the files that this process still runs, although an update has replaced them.</summary>
+    public Func<string[]> FindReplacedCode { get; init; } = () => Files.ReplacedCode.Of(pid: null);
+
     public UnsealingSteps Unsealing { get; }
     public RootOfTrustSteps RootOfTrust { get; }
     public CreationSteps Creation { get; }
@@ -265,7 +268,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             UnusableKeys = _backups.UnusableKeys,
             FullDisks = [.. _disks.Full()],
             LostFiles = FindLostFiles(),
-            ReplacedFiles = [.. Files.ReplacedCode.Of(pid: null).Take(4)],
+            ReplacedFiles = [.. FindReplacedCode().Take(4)],
             FailingReceivers = receivers?.NamesOf(receiver => receiver.Failure is not null) ?? [],
             RejectingReceivers = receivers?.NamesOf(receiver => receiver.IsRejecting) ?? [],
             Limits = [.. module?.ReadLimits() ?? [], .. _counters.ReadLimits()],

@@ -15,8 +15,8 @@ public sealed class ClusterTrustTests
     [Fact]
     public void Certificate_needs_a_whole_chain_and_a_configured_key()
     {
-        using var root = new TestAuthority("root", ECCurve.NamedCurves.nistP256);
-        using var issuing = new TestAuthority("issuing", ECCurve.NamedCurves.nistP256, issuer: root);
+        using var root = new TestAuthority("root");
+        using var issuing = new TestAuthority("issuing", issuer: root);
         using var server = issuing.IssueServer(IPAddress.Loopback);
         X509Certificate2Collection chain = [X509Certificate2.CreateFromPem(issuing.Pem), X509Certificate2.CreateFromPem(root.Pem)];
         var key = Convert.ToHexStringLower(SHA256.HashData(server.PublicKey.ExportSubjectPublicKeyInfo()));
@@ -38,8 +38,8 @@ public sealed class ClusterTrustTests
     public void Expired_certificate_is_accepted_only_on_request_and_with_the_key()
     {
         using var folder = new TemporaryDirectory();
-        using var customer = new TestAuthority("customer", ECCurve.NamedCurves.nistP256);
-        using var former = new TestAuthority("former", ECCurve.NamedCurves.nistP256);
+        using var customer = new TestAuthority("customer");
+        using var former = new TestAuthority("former");
         using var expired = customer.IssueServer(IPAddress.Loopback, DateTimeOffset.UtcNow.AddMinutes(-30));
         File.WriteAllText(folder["ca"], former.Pem);
         var trust = ClusterTrust.FromFile(folder["ca"], "a", ClusterTrust.KeySha256(expired));

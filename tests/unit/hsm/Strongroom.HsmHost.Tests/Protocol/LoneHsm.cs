@@ -23,7 +23,7 @@ internal sealed class LoneHsm : IDisposable
         };
     }
 
-    public TestAuthority Customer { get; } = new("customer", ECCurve.NamedCurves.nistP256);
+    public TestAuthority Customer { get; } = new("customer");
 
     public ClientLog Log { get; } = new();
 

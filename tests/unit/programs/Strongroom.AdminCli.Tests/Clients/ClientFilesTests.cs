@@ -19,7 +19,7 @@ public sealed class ClientFilesTests
     {
         var cancel = TestContext.Current.CancellationToken;
         await using var machine = new AnsweringMachine();
-        using var customer = new TestAuthority("customer", ECCurve.NamedCurves.nistP256, HashAlgorithmName.SHA256);
+        using var customer = new TestAuthority("customer");
         using var certificate = customer.IssueServer(IPAddress.Loopback);
         var (layout, pem) = (machine.Layout, certificate.ExportCertificatePem());
         var folder = new ClientFolder(layout);
@@ -51,7 +51,7 @@ public sealed class ClientFilesTests
     public async Task Both_files_have_the_chosen_label_only_in_development_mode(string id, string? chosen, string label)
     {
         await using var machine = new AnsweringMachine { Cluster = new(id, "NON_FIPS", default) };
-        using var customer = new TestAuthority("customer", ECCurve.NamedCurves.nistP256, HashAlgorithmName.SHA256);
+        using var customer = new TestAuthority("customer");
         using var certificate = customer.IssueServer(IPAddress.Loopback);
         var pem = certificate.ExportCertificatePem();
         var layout = machine.Layout;

@@ -13,7 +13,7 @@ namespace Strongroom.Manage.Tests.Deployment.Clusters;
 /// <summary>The port of an HSM that enforces mTLS, and trusts no client.</summary>
 internal sealed class MtlsRefuser : IAsyncDisposable
 {
-    private static readonly TestAuthority Customer = new("customer", ECCurve.NamedCurves.nistP256, HashAlgorithmName.SHA256);
+    private static readonly TestAuthority Customer = new("customer");
     private static readonly X509Certificate2 Certificate = Customer.IssueServer(IPAddress.Loopback);
 
     private readonly CancellationTokenSource _stop = new();

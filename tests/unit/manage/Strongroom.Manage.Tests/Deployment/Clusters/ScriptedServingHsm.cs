@@ -16,7 +16,7 @@ namespace Strongroom.Manage.Tests.Deployment.Clusters;
 /// <summary>A machine with one scripted HSM. The HSM gives the same answers on its control socket and on the port for applications.</summary>
 internal sealed class ScriptedServingHsm : IAsyncDisposable
 {
-    private static readonly TestAuthority Customer = new("customer", ECCurve.NamedCurves.nistP256, HashAlgorithmName.SHA256);
+    private static readonly TestAuthority Customer = new("customer");
     private static readonly X509Certificate2 Certificate = Customer.IssueServer(IPAddress.Loopback);
     private static readonly SslStreamCertificateContext Context = SslStreamCertificateContext.Create(Certificate, null, offline: true);
 

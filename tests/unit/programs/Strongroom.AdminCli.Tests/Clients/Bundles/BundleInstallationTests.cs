@@ -170,7 +170,7 @@ public sealed class BundleInstallationTests : IDisposable
 
     private static string CreateCa(string name)
     {
-        using var authority = new TestAuthority(name, ECCurve.NamedCurves.nistP256, HashAlgorithmName.SHA256);
+        using var authority = new TestAuthority(name);
         return authority.Pem;
     }
 

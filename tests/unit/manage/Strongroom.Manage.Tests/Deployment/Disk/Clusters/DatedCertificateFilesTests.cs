@@ -91,8 +91,8 @@ public sealed class DatedCertificateFilesTests : EmptyDeployment
     [Fact]
     public void Lists_of_cas_expire_with_their_last_certificate_and_chains_with_their_first()
     {
-        using var later = new TestAuthority("later", ECCurve.NamedCurves.nistP256);
-        using var sooner = new TestAuthority("sooner", ECCurve.NamedCurves.nistP256, issuer: later);
+        using var later = new TestAuthority("later");
+        using var sooner = new TestAuthority("sooner", issuer: later);
         var file = Put("both.crt", sooner.Pem + later.Pem);
         string[] names = ["cluster", "customerCA", "owner-root", "manufacturer-root", "owner-hardware"];
         Array.ForEach(names, name => Put($"hsms/{HsmA}/{name}.crt", Text(file)));
