@@ -550,7 +550,7 @@ typedef struct sr_found_key {
 /* A backup in the repository, as its card describes it. */
 typedef struct sr_backup_proof {
     sr_bytes backup; /* backup-…; only for messages */
-    sr_bytes proof; /* from ProveBackup */
+    sr_bytes proof; /* from ProveBackup or SignBackup */
 } sr_backup_proof;
 
 /* A file that is added to a backup. */

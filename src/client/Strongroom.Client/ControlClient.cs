@@ -216,6 +216,10 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task<ProveBackupReply> ProveBackupAsync(string path, CancellationToken cancel = default) =>
         CallAsync<ProveBackupRequest, ProveBackupReply>(new(path), cancel, BackupWithin);
 
+    /// <summary>Has the HSM sign the head in a backup's proof. See SignBackup in docs/reference/protocol.md.</summary>
+    public Task<SignBackupReply> SignBackupAsync(ReadOnlyMemory<byte> proof, CancellationToken cancel = default) =>
+        CallAsync<SignBackupRequest, SignBackupReply>(new(proof), cancel, BackupWithin);
+
     /// <summary>Reports the newest backups in the repository. The HSM stops if its store lacks the head of an authentic one.</summary>
     public Task<CompareBackupsReply> CompareBackupsAsync(WireBackupProof[] backups, CancellationToken cancel = default) =>
         CallAsync<CompareBackupsRequest, CompareBackupsReply>(new(backups), cancel, DescribeWithin);

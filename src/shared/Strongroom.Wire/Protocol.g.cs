@@ -333,6 +333,7 @@ public enum Function : ulong
     GetHsmReport = 252,
     AcceptStoreAndWaive = 242,
     ProveBackup = 243,
+    SignBackup = 253,
     CompareBackups = 244,
     BackupCopy = 245,
     CheckAdmins = 246,
@@ -934,7 +935,7 @@ public readonly record struct WireFoundKey(ulong Handle, WireAttributeResult[] A
 
 /// <summary>A backup in the repository, as its card describes it.</summary>
 /// <param name="Backup">backup-…; only for messages</param>
-/// <param name="Proof">from ProveBackup</param>
+/// <param name="Proof">from ProveBackup or SignBackup</param>
 public readonly record struct WireBackupProof(string Backup, ReadOnlyMemory<byte> Proof)
 {
     public const int FieldCount = 2;
@@ -10369,7 +10370,49 @@ public readonly record struct ProveBackupReply(ReadOnlyMemory<byte> Proof) : IWi
     }
 }
 
-/// <summary>Reports the newest backups in the repository, also to a sealed HSM. The HSM does not serve a store that lacks the head of an authentic backup of the present epoch. It ignores all others.</summary>
+/// <summary>Signs the cluster's head in a backup with this HSM's identity key. An HSM that lacks the cluster key of the backup's epoch can check this signature. Since 0.11.0.</summary>
+/// <param name="Proof">from ProveBackup, of the present epoch</param>
+public readonly record struct SignBackupRequest(ReadOnlyMemory<byte> Proof) : IWireRequest<SignBackupRequest, SignBackupReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<SignBackupRequest>.Count => FieldCount;
+
+    static Function IWireRequest<SignBackupRequest, SignBackupReply>.Function => Function.SignBackup;
+
+    public static SignBackupRequest Read(CborReader reader)
+    {
+        var @proof = Fields.Bytes(reader, 512, "SignBackupRequest.Proof");
+        return new SignBackupRequest(@proof);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Proof);
+    }
+}
+
+/// <summary>Answers SignBackup.</summary>
+/// <param name="Proof">for CompareBackups</param>
+public readonly record struct SignBackupReply(ReadOnlyMemory<byte> Proof) : IWireFields<SignBackupReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<SignBackupReply>.Count => FieldCount;
+
+    public static SignBackupReply Read(CborReader reader)
+    {
+        var @proof = Fields.Bytes(reader, 512, "SignBackupReply.Proof");
+        return new SignBackupReply(@proof);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Proof);
+    }
+}
+
+/// <summary>Reports the newest backups in the repository, also to a sealed HSM. The HSM does not serve a store that lacks the head of an authentic backup of the present epoch, or of a later backup that one of the cluster's HSMs has signed. It ignores all others.</summary>
 /// <param name="Backups">replaces the last report</param>
 public readonly record struct CompareBackupsRequest(WireBackupProof[] Backups) : IWireRequest<CompareBackupsRequest, CompareBackupsReply>
 {

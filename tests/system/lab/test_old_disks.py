@@ -143,7 +143,7 @@ def test_acceptance_on_an_old_machine_also_covers_the_kms(lab: Lab, snapshots: S
     assert lab["a"].files("backups/*-fork-of-a-*.backup")
 
 
-def test_disks_from_before_a_rotation_get_no_advice_that_loses_keys(lab: Lab, snapshots: Snapshots) -> None:
+def test_disks_from_before_a_rotation_stop_and_get_no_advice_that_loses_keys(lab: Lab, snapshots: Snapshots) -> None:
     promises = snapshots.promises(snapshots.new)
     lab.load(snapshots.new)
     lab.start("abc")
@@ -154,14 +154,15 @@ def test_disks_from_before_a_rotation_get_no_advice_that_loses_keys(lab: Lab, sn
     lab["a"].cut_power()
     for name in "bc":
         lab.put_back(name, snapshots.new)
-    # An automatic backup from just before the rotation would stop the old disks.
+    # An automatic backup from just before the rotation would also stop the old disks.
     for card in lab.folder.glob("media/offsite/backup-*.json"):
         if json.loads(card.read_text())["backup"]["position"]["epoch"] == 1:
             card.with_suffix(".backup").unlink()
             card.unlink()
 
     lab.start("bc")
-    wait_for("the later backup", lambda: "its disks went back" in lab["b"].attempt("strongroom status").text)
+    wait_for("the later backup", lambda: "store-forked" in lab["b"].attempt("strongroom status").text)
+    assert verdicts(probe(lab, promises, "bc")) == {"unavailable"}
     assert "machine delete" not in lab["b"].attempt("strongroom status").text
     lab.start("a")
     assert_kept(lab, promises, follow(lab, read_status(lab, "b"), "b"), starting=STARTING)

@@ -1,3 +1,4 @@
+using Strongroom.Hsm.Membership;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Sealing;
 
@@ -37,5 +38,14 @@ internal sealed class ReportedBackups(StateDirectory state, TimeProvider clock)
             let proof = BackupProof.Open(keys, reported.Proof)
             where proof is not null
             select (new WitnessedHead(reported.Backup, proof.Cluster), new WitnessedHead(reported.Backup, proof.Kms)),
+        ];
+
+    /// <summary>Returns the heads of later epochs that members have signed. An HSM that was removed is not a member, so it can't stop the cluster.</summary>
+    public WitnessedHead[] VerifyLater(ClusterIdentity identity, IEnumerable<Member> members) =>
+        [
+            .. from reported in _proofs
+            let head = SignedBackupHead.Verify(reported.Proof, identity.Cluster.Value, members)
+            where head?.Position.Epoch > identity.Keys.CurrentEpoch
+            select new WitnessedHead(reported.Backup, head.Value),
         ];
 }

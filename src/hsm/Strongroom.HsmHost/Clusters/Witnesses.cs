@@ -36,6 +36,7 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
         [
             .. Remembered,
             .. answers.Select(answer => new WitnessedHead(answer.From, answer.Head)).Where(CanStopCluster),
+            .. backups.VerifyLater(identity, members),
             .. backups.Open(identity.Keys).Select(backup => backup.Cluster),
         ];
     }

@@ -147,6 +147,7 @@ internal static class ControlFunctions
             (hsm, request, _) => Task.FromResult<Outcome<CountNewKeysReply>>(new CountNewKeysReply(hsm.Backups.CountNewKeys(request.Sequence)))
         ),
         Of<ProveBackupRequest, ProveBackupReply>(async (hsm, request, cancel) => new ProveBackupReply(await hsm.Forks.ProveAsync(request.Path, cancel))),
+        Of<SignBackupRequest, SignBackupReply>(async (hsm, request, cancel) => new SignBackupReply(await hsm.Forks.SignAsync(request.Proof, cancel))),
         Of<CompareBackupsRequest, CompareBackupsReply>(async (hsm, request, cancel) => await hsm.Forks.CompareAsync(request.Backups, cancel)),
         Of<BackupCopyRequest, BackupCopyReply>(async (hsm, request, cancel) => await hsm.Forks.BackUpCopyAsync(request, cancel)),
         Of<RestartRequest, RestartReply>(async (hsm, request, cancel) => new RestartReply(await hsm.Restarts.PlanAsync(request, cancel) ?? "")),

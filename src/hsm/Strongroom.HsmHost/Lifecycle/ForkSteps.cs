@@ -27,6 +27,18 @@ internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustI
             cancel
         );
 
+    /// <summary>Returns the <see cref="SignedBackupHead"/> for a <see cref="BackupProof"/>.</summary>
+    public Task<byte[]> SignAsync(ReadOnlyMemory<byte> proof, CancellationToken cancel) =>
+        RunAsync(
+            () =>
+            {
+                var (hardware, cluster) = running.Serving();
+                var opened = BackupProof.Open(cluster.Identity.Keys, proof) ?? throw new NotNowException("the backup's proof is not of the present epoch");
+                return Task.FromResult(new SignedBackupHead(cluster.Identity.Cluster.Value, state.Hsm.Hsm, opened.Cluster).Write(hardware));
+            },
+            cancel
+        );
+
     /// <summary>Stops the HSM if the newest backups show a fork. Not a step, because the start waits for it.</summary>
     public async Task<CompareBackupsReply> CompareAsync(WireBackupProof[] proofs, CancellationToken cancel)
     {
@@ -37,13 +49,14 @@ internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustI
         }
 
         var backups = running.Backups.Open(cluster.Identity.Keys);
+        var later = running.Backups.VerifyLater(cluster.Identity, cluster.Module.Membership.Members);
         if (await cluster.Module.FindStoreTroubleAsync(cancel) is not null)
         {
             return new(Epoch: 0, Sequence: 0, KmsHeads: "");
         }
 
         var guard = new ForkGuard(state, cluster.Module, steps.Fail);
-        Array.ForEach(backups, backup => guard.Check(backup.Cluster));
+        Array.ForEach([.. later, .. backups.Select(backup => backup.Cluster)], guard.Check);
         var position = cluster.Module.Position;
         return new(position.Epoch, position.Sequence, string.Join('\n', backups.Select(backup => backup.Kms)));
     }

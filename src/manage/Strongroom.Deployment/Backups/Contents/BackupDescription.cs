@@ -14,10 +14,19 @@ public sealed record BackupDescription(string Cluster, string File, ulong Bytes,
     /// <inheritdoc cref="BackupPosition.Proof"/>
     internal string? Proof { get; init; }
 
+    /// <inheritdoc cref="BackupPosition.Signature"/>
+    internal string? Signature { get; init; }
+
     /// <inheritdoc cref="BackupPosition.UnusableKeys"/>
     public ulong UnusableKeys { get; init; }
 
-    public BackupPosition ToPosition() => new(Epoch, Sequence, KmsSequence) { UnusableKeys = UnusableKeys, Proof = Proof };
+    public BackupPosition ToPosition() =>
+        new(Epoch, Sequence, KmsSequence)
+        {
+            UnusableKeys = UnusableKeys,
+            Proof = Proof,
+            Signature = Signature,
+        };
 
     public string Describe()
     {

@@ -37,7 +37,8 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
 
         var description = await backup;
         var proof = await FindProofAsync(control, file, cancel);
-        return description with { Proof = proof, UnusableKeys = await CountUnusableKeysAsync(control, cancel) };
+        var signature = proof is null ? null : await FindSignatureAsync(control, proof, cancel);
+        return description with { Proof = proof, Signature = signature, UnusableKeys = await CountUnusableKeysAsync(control, cancel) };
     }
 
     /// <summary>Counts the keys in an HSM's last backup that it could not decrypt. Before release 0.10, HSMs made no such backups.</summary>
@@ -91,6 +92,18 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
         catch (HsmRefusedException)
         {
             return null; // The HSM runs an earlier release. The backup can be restored, but can't stop an old disk.
+        }
+    }
+
+    private static async Task<string?> FindSignatureAsync(ControlClient control, string proof, CancellationToken cancel)
+    {
+        try
+        {
+            return Convert.ToBase64String((await control.SignBackupAsync(Convert.FromBase64String(proof), cancel)).Proof.Span);
+        }
+        catch (HsmRefusedException)
+        {
+            return null; // The HSM runs an earlier release, or another epoch has just begun.
         }
     }
 

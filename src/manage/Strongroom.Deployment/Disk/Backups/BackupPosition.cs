@@ -20,6 +20,9 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
     /// <summary>The same heads in a form that the cluster's HSMs can authenticate, in Base64. Null for backups of releases before 0.10.0.</summary>
     public string? Proof { get; init; }
 
+    /// <summary>The cluster's head with the HSM's signature, for HSMs of earlier epochs, in Base64. Null for backups of releases before 0.11.0.</summary>
+    public string? Signature { get; init; }
+
     /// <returns>Null if no command of this deployment has made the backup.</returns>
     public static BackupPosition? Find(Layout layout, string backup) => Read(FileFor(layout, backup));
 
@@ -32,7 +35,12 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
             return null;
         }
 
-        return new(epoch, sequence, KmsSequence: NumberAt(2)) { UnusableKeys = NumberAt(3) ?? 0, Proof = words.ElementAtOrDefault(4) };
+        return new(epoch, sequence, KmsSequence: NumberAt(2))
+        {
+            UnusableKeys = NumberAt(3) ?? 0,
+            Proof = words.ElementAtOrDefault(4),
+            Signature = words.ElementAtOrDefault(5),
+        };
 
         ulong? NumberAt(int index) => ulong.TryParse(words.ElementAtOrDefault(index), CultureInfo.InvariantCulture, out var number) ? number : null;
     }
@@ -45,7 +53,7 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
     }
 
     internal void Write(string file) =>
-        PrivateFile.Write(file, string.Create(CultureInfo.InvariantCulture, $"{Epoch} {Sequence} {KmsSequence} {UnusableKeys} {Proof}\n"));
+        PrivateFile.Write(file, string.Create(CultureInfo.InvariantCulture, $"{Epoch} {Sequence} {KmsSequence} {UnusableKeys} {Proof} {Signature}\n"));
 
     private static string FileFor(Layout layout, string backup) => Path.Combine(layout.Root, "backup-positions", BackupFingerprint.Of(backup));
 }

@@ -17,6 +17,7 @@ namespace Strongroom.Deployment.Machines.Forks;
 internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
 {
     private const int MaxProofs = 32;
+    private const int MaxSignatures = 8;
     private const int MaxProofBytes = 512;
 
     // The HSM waits 10 s. A listing that takes longer still counts when it arrives.
@@ -77,14 +78,21 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
     public async Task<string[]> ListKmsHeadsAsync(CancellationToken cancel) =>
         _proofs is not [] && await CompareAsync(cancel) is { } reply ? reply.KmsHeads.Split('\n') : [];
 
-    // The newest backup of each epoch comes first, because an old disk can authenticate only those of its own epoch.
+    // An old disk accepts the signatures of only those HSMs that it knows. The newest backup of each HSM has that HSM's latest epoch.
+    private static IEnumerable<WireBackupProof> SignaturesOf(ListedBackup[] newestFirst) =>
+        from backup in newestFirst.Where(backup => IsProof(backup.Entry!.Position!.Signature)).DistinctBy(backup => backup.Entry!.Hsm)
+        select new WireBackupProof(backup.Id, Convert.FromBase64String(backup.Entry!.Position!.Signature!));
+
+    // The newest backup of each epoch comes first, because an old disk can decrypt only the proofs of its own epoch.
     private static IEnumerable<WireBackupProof> ProofsOf(ListedBackup[] newestFirst) =>
         from epoch in newestFirst.GroupBy(backup => backup.Entry!.Position!.Epoch)
         from ranked in epoch.Index()
         let proof = ranked.Item.Entry!.Position!.Proof
-        where Base64.IsValid(proof, out var length) && length is > 0 and <= MaxProofBytes
+        where IsProof(proof)
         orderby ranked.Index
         select new WireBackupProof(ranked.Item.Id, Convert.FromBase64String(proof));
+
+    private static bool IsProof(string? base64) => Base64.IsValid(base64, out var length) && length is > 0 and <= MaxProofBytes;
 
     private async Task ListAsync(Func<RegionRecord> repository, CancellationToken cancel)
     {
@@ -95,7 +103,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         {
             var all = await ListedBackup.ListAsync(repository(), deadline.Token);
             _listed = Array.FindAll(all, backup => backup is { Fault: null, Entry: { Position: not null } entry } && entry.Content == hsm.Cluster);
-            _proofs = [.. ProofsOf(_listed).Take(MaxProofs)];
+            _proofs = [.. SignaturesOf(_listed).Take(MaxSignatures).Concat(ProofsOf(_listed)).Take(MaxProofs)];
             RestoredElsewhere.Note(layout, hsm, _listed);
             cause = Array.Find(all, backup => backup.IsUnread)?.Fault;
         }

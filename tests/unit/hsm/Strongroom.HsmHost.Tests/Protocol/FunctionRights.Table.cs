@@ -152,7 +152,19 @@ internal static class FunctionRights
         ),
         Alone(Permission.ReadClusterInfo, Reads, GetHealth, GetFullDisks, GetClusterHealth, GetEarlierGcmUse, GetStoreMembers),
         // The administrator of the host.
-        Alone(null, Reads, DescribeHsm, GetHsmReport, GetIdentityRequests, GetCertificates, ReadSharedRecords, InspectBackup, ProveBackup, CountNewKeys),
+        Alone(
+            null,
+            Reads,
+            DescribeHsm,
+            GetHsmReport,
+            GetIdentityRequests,
+            GetCertificates,
+            ReadSharedRecords,
+            InspectBackup,
+            ProveBackup,
+            SignBackup,
+            CountNewKeys
+        ),
         Alone(null, "the HSM authenticates each proof", CompareBackups),
         Alone(null, "the content decides whether it needs approvals: see SharedRecordGuardTests", WriteSharedRecord),
         Alone(null, NoAdminYet, InstallIdentity, CreateCluster, Initialize, LetHsmsJoin, RequestMembership, Join),

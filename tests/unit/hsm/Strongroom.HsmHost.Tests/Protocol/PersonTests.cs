@@ -25,6 +25,7 @@ public sealed class PersonTests
         Function.GetCertificates,
         Function.Backup,
         Function.ProveBackup,
+        Function.SignBackup,
         Function.CompareBackups,
         Function.CountNewKeys,
         Function.ReadSharedRecords,
@@ -133,10 +134,11 @@ public sealed class PersonTests
     {
         var node = cluster.Nodes[0];
         Type[] types = [TypeOf("Request"), TypeOf("Reply")];
+        await using var control = node.Control();
+        var proof = function == Function.SignBackup ? (await control.ProveBackupAsync($"{node.State}.backup", Cancel)).Proof : default;
         var constructor = types[0].GetConstructors().SingleOrDefault();
         var request = constructor?.Invoke([.. constructor.GetParameters().Select(ValueOf)]) ?? Activator.CreateInstance(types[0]);
         var call = typeof(ControlClient).GetMethod("CallAsync", BindingFlags.NonPublic | BindingFlags.Instance)!.MakeGenericMethod(types);
-        await using var control = node.Control();
         try
         {
             await (Task)call.Invoke(control, [request, Cancel, null])!;
@@ -156,6 +158,7 @@ public sealed class PersonTests
                 "NewPassphrase" => new ReadOnlyMemory<byte>(Passphrase),
                 "Words" => new WireAdminWord[] { new("second", secret, null) },
                 "PublicKey" => new ReadOnlyMemory<byte>(new byte[32]),
+                "Proof" => proof,
                 "RootOfTrust" => "passphrase",
                 "Hsm" => node.Hsm,
                 "Cluster" => TestCluster.Id,

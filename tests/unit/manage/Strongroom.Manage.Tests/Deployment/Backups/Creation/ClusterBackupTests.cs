@@ -42,6 +42,7 @@ public sealed class ClusterBackupTests : IAsyncDisposable
         });
         _hsm.On<InspectBackupRequest, InspectBackupReply>(_ => new("", 0, 0, KmsSequence: 6));
         _hsm.On<ProveBackupRequest, ProveBackupReply>(_ => new(new byte[] { 1, 2, 3 }));
+        _hsm.On<SignBackupRequest, SignBackupReply>(request => new((byte[])[.. request.Proof.Span, 4, 5, 6]));
     }
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();
@@ -66,6 +67,7 @@ public sealed class ClusterBackupTests : IAsyncDisposable
         {
             KmsSequence = withKms ? 6UL : null,
             Proof = "AQID",
+            Signature = "AQIDBAUG",
             UnusableKeys = 7,
         };
         Assert.Equal(expected, made);
@@ -118,7 +120,7 @@ public sealed class ClusterBackupTests : IAsyncDisposable
 
         var written = await new LocalBackupFiles(_site.Layout).BackupAsync(Owner with { Cluster = ClusterName }, backup, Cancel);
 
-        var position = new BackupPosition(2, 3, hasKms ? 6UL : null) { UnusableKeys = 7, Proof = "AQID" };
+        var position = new BackupPosition(2, 3, hasKms ? 6UL : null) { UnusableKeys = 7, Proof = "AQID", Signature = "AQIDBAUG" };
         var size = new FileInfo(new RegionFiles(_site.Layout).FileOf(backup)).Length;
         Assert.Equal(new WrittenBackup(_hsm.Name, size) { Position = position, HasKms = hasKms }, written with { KmsFault = null });
         Assert.Equal(fault, written.KmsFault?.Split('.')[0]);

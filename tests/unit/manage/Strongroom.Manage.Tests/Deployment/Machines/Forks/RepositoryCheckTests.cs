@@ -56,6 +56,37 @@ public sealed class RepositoryCheckTests(TestHsm hsm) : IDisposable
             );
     }
 
+    [Fact]
+    public async Task Hsm_gets_the_newest_signature_of_each_hsm_before_the_proofs()
+    {
+        await using var control = StartHsm();
+        var sent = "";
+        control.On<CompareBackupsRequest, CompareBackupsReply>(request =>
+        {
+            sent = string.Join(' ', request.Backups.Select(proof => $"{proof.Backup[^1]}{proof.Proof.Length}"));
+            return new(4, 9, "");
+        });
+        _machine.Site.Put(
+            BackupSite.Entry('a', daysOld: 3) with
+            {
+                Position = new(1, 1) { Signature = "AA==" },
+                Hsm = BackupSite.OtherMaker,
+            }
+        );
+        _machine.Site.Put(BackupSite.Entry('b', daysOld: 2) with { Position = new(2, 2) { Signature = "AA==" } });
+        _machine.Site.Put(
+            BackupSite.Entry('c', daysOld: 1) with
+            {
+                Position = new(3, 3) { Signature = "AA==", Proof = "AAAA" },
+            }
+        );
+        _machine.Site.Put(BackupSite.Entry('d') with { Position = new(4, 4) { Signature = "not Base64!" } });
+
+        await StepAsync();
+
+        Assert.Equal("c1 a1 c3", sent);
+    }
+
     [Theory]
     [InlineData(99, BackupSite.Cluster, true)]
     [InlineData(99, BackupSite.OtherCluster, false)]
