@@ -22,6 +22,10 @@ public sealed record EndpointRecord(int Format, string Address, int Port, string
     [JsonIgnore]
     public IReadOnlyList<string> AllNames => Names?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
+    /// <summary>The names that the Helm chart listed last, separated by commas. Null outside a pod, and after a restore, which keeps the backup's names.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ChartNames { get; init; }
+
     /// <summary>The origins of the web pages that may call the endpoint, separated by commas. Null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Origins { get; init; }

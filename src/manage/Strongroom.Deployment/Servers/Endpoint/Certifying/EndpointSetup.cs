@@ -60,21 +60,17 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     public void AwaitCertificate() => Change(record => record with { AwaitsCertificate = true });
 
     /// <summary>Adds names to this machine's certificate. It needs no running KMS, and keeps a certificate from another CA.</summary>
-    public void AddNames(IReadOnlyList<string> names) =>
+    public void AddNames(IReadOnlyList<string> names) => Change(record => TryUseNames(record, [.. record.AllNames.Union(names)]) ?? record);
+
+    /// <summary>Like <see cref="AddNames"/>, but also removes the names that the Helm chart no longer lists, unless an operator has shared them.</summary>
+    public void SetChartNames(IReadOnlyList<string> names) =>
         Change(record =>
         {
-            if (!names.Except(record.AllNames).Any())
-            {
-                return record;
-            }
+            var removed = (record.ChartNames?.Split(',') ?? []).Except(names).Except(ReadSharedNames());
+            var named = TryUseNames(record, [.. record.AllNames.Except(removed).Union(names)]);
 
-            var named = record with { Names = string.Join(',', record.AllNames.Union(names)) };
-            if (record.AwaitsCertificate)
-            {
-                return named;
-            }
-
-            return Authority.Text is not null && Authority.IsInUse ? Issue(named) : record;
+            // Without a new certificate, keep the chart's earlier names, so that the next start can still remove them.
+            return named is null ? record : named with { ChartNames = string.Join(',', names) };
         });
 
     /// <summary>Brings the endpoint's certificate, its origins and DIR/env up to date with the deployment's records. This changes no record.</summary>
@@ -88,7 +84,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         Change(record =>
         {
             var local = _files.Records.Local;
-            var sharedNames = Setting.Read(_files.Records.Read(), Setting.EndpointNames)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
+            var sharedNames = ReadSharedNames();
             var lacksNames = sharedNames.Except(record.AllNames).Any();
             var named = lacksNames ? record with { Names = string.Join(',', record.AllNames.Union(sharedNames)) } : record;
 
@@ -144,7 +140,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
 
         // Without the records, the CA is unknown. The right certificate must then wait for the KMS.
         var hasAuthority = Authority.Text is not null;
-        moved = moved with { AwaitsCertificate = moved.AwaitsCertificate || !hasAuthority, IsOfDrill = isTrial };
+        moved = moved with { AwaitsCertificate = moved.AwaitsCertificate || !hasAuthority, IsOfDrill = isTrial, ChartNames = null };
         using var heldLock = _files.TakeLock();
         var needsCertificate = record is null || (hasAuthority && !isWhereItWas);
         _files.Write(needsCertificate ? Issue(moved) : moved);
@@ -191,6 +187,25 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     }
 
     private EndpointRecord Require() => _files.Read() ?? throw new RefusalException($"{layout.Root} has no endpoint for AWS's clients.");
+
+    private string[] ReadSharedNames() => Setting.Read(_files.Records.Read(), Setting.EndpointNames)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
+
+    // Returns null if the names differ, but the current certificate is from another CA.
+    private EndpointRecord? TryUseNames(EndpointRecord record, string[] names)
+    {
+        if (record.AllNames.ToHashSet().SetEquals(names))
+        {
+            return record;
+        }
+
+        var named = record with { Names = string.Join(',', names) };
+        if (record.AwaitsCertificate)
+        {
+            return named;
+        }
+
+        return Authority.Text is not null && Authority.IsInUse ? Issue(named) : null;
+    }
 
     private void ShareSetting(string setting, string? value)
     {

@@ -155,6 +155,39 @@ public sealed class EndpointSetupTests : IDisposable
         Assert.Equal(certificate, _files.ReadCertificate());
     }
 
+    [Fact]
+    public void SetChartNames_removes_only_names_that_came_from_the_chart()
+    {
+        _setup.Run(_address, names: "shared.example");
+        _setup.AddNames(["earlier.example"]);
+        _setup.SetChartNames(["service.example", "shared.example", "extra.example"]);
+        Assert.True(IsValidFor("extra.example"));
+
+        _setup.SetChartNames(["service.example"]);
+        _setup.Follow();
+        var certificate = _files.ReadCertificate();
+        _setup.SetChartNames(["service.example"]);
+
+        Assert.False(IsValidFor("extra.example"));
+        Assert.All(["shared.example", "earlier.example", "service.example"], name => Assert.True(IsValidFor(name)));
+        Assert.Equal(certificate, _files.ReadCertificate());
+    }
+
+    [Fact]
+    public void SetChartNames_postpones_a_removal_while_clients_lack_the_new_CA()
+    {
+        _setup.Run(_address);
+        _setup.SetChartNames(["service.example", "extra.example"]);
+        new EndpointAuthority(_files).Create(_clock.Now);
+
+        _setup.SetChartNames(["service.example"]);
+        Assert.True(IsValidFor("extra.example"));
+
+        _setup.Certify(names: null);
+        _setup.SetChartNames(["service.example"]);
+        Assert.False(IsValidFor("extra.example"));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
