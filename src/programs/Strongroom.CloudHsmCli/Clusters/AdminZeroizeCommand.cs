@@ -1,4 +1,5 @@
 using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Clusters;
 
@@ -60,12 +61,30 @@ internal static class AdminZeroizeCommand
     // A token is valid only on the HSM that has generated it, and `quorum token-sign generate` can't choose the HSM.
     private static async Task CollectApprovalsAsync(Call call, HsmClient hsm, string path)
     {
-        // An admin can have only one token for a service, and a refused attempt may have left one.
-        await hsm.DeleteQuorumTokensAsync(all: false, call.Cancel);
         var service = Service.Named("cluster");
-        var token = await hsm.GenerateQuorumTokenAsync(service.Number, null, call.Cancel);
+        var token = await GenerateTokenAsync(hsm, service, call.Cancel);
         await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.New(service.InFile, token, null), call.Cancel);
         var (approvalData, approvals) = QuorumTokenFile.ReadApproved(ChallengeFiles.AskForSignedFile(call.Prompt, path));
         await hsm.ApproveQuorumTokenAsync(approvalData, approvals, call.Cancel);
+    }
+
+    private static async Task<ReadOnlyMemory<byte>> GenerateTokenAsync(HsmClient hsm, Service service, CancellationToken cancel)
+    {
+        try
+        {
+            return await hsm.GenerateQuorumTokenAsync(service.Number, null, cancel);
+        }
+        catch (HsmRefusedException refused) when (refused.Rv == Ckr.ActionProhibited)
+        {
+            // The setting named-approvals refuses with the same code, and then no token is in the way.
+            if (!Array.Exists(await hsm.ListQuorumTokensAsync(cancel), token => (QuorumService)token.Service == service.Number))
+            {
+                throw;
+            }
+
+            // An admin can have only one token for a service, and a refused attempt may have left one. The HSM can't delete a single token.
+            await hsm.DeleteQuorumTokensAsync(all: false, cancel);
+            return await hsm.GenerateQuorumTokenAsync(service.Number, null, cancel);
+        }
     }
 }

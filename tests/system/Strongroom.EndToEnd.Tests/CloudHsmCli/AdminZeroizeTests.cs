@@ -30,7 +30,11 @@ public sealed class AdminZeroizeTests : IDisposable
         Assert.Empty(KeyFiles(first));
         Assert.Equal([("user", false), ("admin", false), ("admin", true)], Requests(first));
 
+        Assert.Empty(TokenServices(admin));
+        admin.Data("quorum", "token-sign", "generate", "--service", "quorum", "--token", _scratch["other"]);
+        var otherToken = Assert.Single(TokenServices(admin));
         var refusal = admin.AskingRefused(Zeroize(last, "three"), _scratch["three"], () => Approve("three", signers), "");
+        Assert.Contains(otherToken, TokenServices(admin));
         Assert.Contains("nothing was zeroized", refusal, StringComparison.Ordinal);
         Assert.Equal([("admin", false)], Requests(last));
         cli.AsUser("key", "generate-symmetric", "aes", "--label", "afterwards", "--key-length-bytes", "32");
@@ -41,6 +45,9 @@ public sealed class AdminZeroizeTests : IDisposable
         _deployment.Dispose();
         _scratch.Dispose();
     }
+
+    private static string[] TokenServices(InteractiveShell admin) =>
+        [.. admin.Data("quorum", "token-sign", "list").GetProperty("tokens").EnumerateArray().Select(token => token.GetProperty("service").GetString()!)];
 
     private string[] Zeroize(string hsm, string token) => ["cluster", "zeroize", "--hsm-id", hsm, "--token", _scratch[token]];
 
