@@ -137,7 +137,11 @@ public sealed class KeyCreationTests(TwoHsms hsms) : IClassFixture<TwoHsms>
         var session = await hsms.OpenSessionAsync(await hsms.AddUserAsync());
         await using var other = session.Client;
         using var ofOther = Certify(key, "CN=public");
-        foreach (var value in new[] { ofOther.RawData, [1, 2, 3] })
+        using var software = ECDsa.Create(P256);
+        using var forOtherKey = Certify(software, "CN=wrong");
+
+        // The certificate for another key is the newest, so only the check of its public key excludes it.
+        foreach (var value in new[] { ofOther.RawData, forOtherKey.RawData, [1, 2, 3] })
         {
             await session.CreateObjectAsync(
                 [
@@ -160,8 +164,7 @@ public sealed class KeyCreationTests(TwoHsms hsms) : IClassFixture<TwoHsms>
             Assert.Equal(subject, (await keys.GetCertificateAsync(key, Cancel)).Subject);
         }
 
-        using var software = ECDsa.Create(P256);
-        await Assert.ThrowsAsync<CryptographicException>(() => keys.SetCertificateAsync(key, Certify(software, "CN=wrong"), Cancel));
+        await Assert.ThrowsAsync<CryptographicException>(() => keys.SetCertificateAsync(key, forOtherKey, Cancel));
         await Assert.ThrowsAsync<ArgumentException>(() => keys.GetCertificateAsync(software, Cancel));
         Assert.Contains(
             "X509SignatureGenerator",
