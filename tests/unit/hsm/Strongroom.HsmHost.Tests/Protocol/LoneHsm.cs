@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Strongroom.Client;
 
 namespace Strongroom.HsmHost.Protocol;

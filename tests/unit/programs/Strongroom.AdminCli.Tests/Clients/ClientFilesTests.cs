@@ -1,5 +1,4 @@
 using System.Net;
-using System.Security.Cryptography;
 using Strongroom.AdminCli.Tests.Hsms;
 using Strongroom.Client;
 using Strongroom.Deployment.Clients;

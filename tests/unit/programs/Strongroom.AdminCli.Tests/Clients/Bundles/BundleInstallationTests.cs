@@ -1,5 +1,4 @@
 using System.Net;
-using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clients.Bundles;

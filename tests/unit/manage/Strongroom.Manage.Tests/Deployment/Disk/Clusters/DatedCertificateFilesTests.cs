@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
