@@ -6,9 +6,23 @@ namespace Strongroom.Xks;
 public sealed class XksFile : SealedFile<XksRecord>
 {
     public XksFile(string folder)
-        : base(folder, "xks", XksJson.Default.XksRecord, record => record.Format, XksRecord.CurrentFormat) =>
+        : base(folder, "xks", XksJson.Default.XksRecord, record => record.Format, XksRecord.CurrentFormat)
+    {
         RefusalFile = Path.Combine(folder, "password-refused");
+        HoldFile = Path.Combine(folder, "held-back");
+    }
+
+    /// <summary>Exists until a restore has chosen the proxy's address.</summary>
+    public string HoldFile { get; }
 
     /// <summary>The file of <see cref="RefusedPassword"/>.</summary>
     internal string RefusalFile { get; }
+
+    /// <summary>Returns the settings with which the proxy serves now. Null if there are none, or while a restore holds the proxy back.</summary>
+    public XksRecord? ReadServed()
+    {
+        // A restore may move the folder into place, or release it, between two looks.
+        var isReady = Read() is not null && !File.Exists(HoldFile);
+        return isReady ? Read() : null;
+    }
 }

@@ -48,7 +48,7 @@ public sealed class XksServer(
     public ServingState State { get; } = new();
 
     /// <summary>Where it is to listen; null: there is nothing to serve.</summary>
-    public IPAddress? Address => file.Read() is { } record ? IPEndPoint.Parse(record.Listens).Address : null;
+    public IPAddress? Address => file.ReadServed() is { } record ? IPEndPoint.Parse(record.Listens).Address : null;
 
     /// <summary>Returns why keys can't be used through this proxy, or null if they can.</summary>
     public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
@@ -77,7 +77,7 @@ public sealed class XksServer(
     public Task RunAsync(CancellationToken stop) =>
         LastingServer.RunAsync(
             "external key stores",
-            cancel => file.Read() is { } record ? ServeAsync(record, cancel) : Task.FromResult(false),
+            cancel => file.ReadServed() is { } record ? ServeAsync(record, cancel) : Task.FromResult(false),
             _log,
             stop,
             State

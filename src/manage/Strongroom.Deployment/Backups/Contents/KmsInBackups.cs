@@ -200,10 +200,11 @@ public sealed class KmsInBackups(Layout layout)
         // Lend the servers no file that the restored settings name, because the old servers could edit those settings.
         new LentFiles(layout).Begin(() => []);
         _waiting.HoldBackEndpoint();
+        _waiting.HoldBackProxy();
         _waiting.MoveServerFolders();
-        _endpoint.Records.Invalidate();
         _kms.SetShared(new ClusterStore(layout, cluster).IsEtcd);
         var endpoint = new EndpointSetup(layout, time).Adopt(address, isTrial, out var isWhereItWas, _waiting.FormerEndpoint.Read());
+        _waiting.ReleaseProxy();
         _waiting.Delete();
         return (endpoint, isWhereItWas);
     }

@@ -26,7 +26,7 @@ internal sealed record ServerPart(string Folder, params string[] Rebuilt)
         },
         new("vault"),
         new("kmip") { Certificates = layout => new KmipCertificateDates(layout).Read() },
-        new("xks", "password-refused") { Certificates = OfXks },
+        new("xks", "password-refused", "held-back") { Certificates = OfXks },
         new("endpoint", "env", "common-settings", "authority.shared", "identities.frozen", "endpoint.removed") { Certificates = OfEndpoint },
     ];
 

@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.XksServing;
 
 namespace Strongroom.Deployment.Disk.Backups;
 
@@ -74,6 +75,26 @@ internal sealed class RestoredKmsFolder(Layout layout)
         }
     }
 
+    /// <summary>Keeps the XKS proxy from serving after the move. It needs no endpoint.json, so it would take the former address.</summary>
+    public void HoldBackProxy()
+    {
+        if (Has("xks"))
+        {
+            PrivateFile.Write(XksSetup.FileOf(layout.RestoredKms).HoldFile, "");
+        }
+    }
+
+    /// <summary>Lets the moved XKS proxy serve.</summary>
+    public void ReleaseProxy()
+    {
+        var hold = XksSetup.FileOf(layout).HoldFile;
+        if (File.Exists(hold))
+        {
+            File.Delete(hold);
+            DiskSync.DirectoryOf(hold);
+        }
+    }
+
     public void MoveServerFolders()
     {
         foreach (var folder in ServerPart.All.Select(part => part.Folder).Where(folder => Directory.Exists(Path.Combine(_folder, folder))))
@@ -81,6 +102,7 @@ internal sealed class RestoredKmsFolder(Layout layout)
             Directory.Move(Path.Combine(_folder, folder), Path.Combine(layout.Root, folder));
         }
 
+        new EndpointFiles(layout).Records.Invalidate();
         DiskSync.Directory(layout.Root);
     }
 

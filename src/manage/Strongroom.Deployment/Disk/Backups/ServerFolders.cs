@@ -72,6 +72,7 @@ internal sealed class ServerFolders(Layout layout)
             Directory.Move(Path.Combine(layout.Root, folder), Path.Combine(aside, folder));
         }
 
+        _endpoint.Records.Invalidate();
         DiskSync.Directory(aside);
         return aside;
     }

@@ -8,7 +8,9 @@ using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
+using Strongroom.Deployment.Servers.XksServing;
 using Strongroom.Store;
+using Strongroom.Xks;
 using ClusterId = Strongroom.Deployment.ClusterId;
 using HsmId = Strongroom.Deployment.HsmId;
 
@@ -173,12 +175,14 @@ public sealed class KmsInBackupsTests : IDisposable
         CreateKms(Kms.Arrival, Cluster.Cluster);
         new EndpointFiles(Layout.RestoredKms).CreateFolder();
         new EndpointFiles(Layout.RestoredKms).Write(former);
+        XksSetup.FileOf(Layout.RestoredKms).Change(_ => new(XksRecord.CurrentFormat, "c", $"{address}:443", "c", "k", "u", "p"));
 
         // A folder in the place of the lock interrupts the first run after the move.
         Directory.CreateDirectory(Path.Combine(Kms.Arrival, "endpoint", "endpoint.lock"));
         Assert.NotNull(Record.Exception(() => Kms.Install(Cluster, null, TimeProvider.System)));
         Directory.Delete(Path.Combine(files.Folder, "endpoint.lock"));
         Assert.False(files.Exist);
+        Assert.Null(XksSetup.FileOf(Layout).ReadServed());
         using var servers = new System.Net.Sockets.TcpListener(address, former.Port);
         if (wasAdopted)
         {
@@ -190,6 +194,7 @@ public sealed class KmsInBackupsTests : IDisposable
 
         Assert.Equal((former.Address, true), (installed?.Endpoint.Address, installed?.IsWhereItWas));
         Assert.Equal(former.Address, files.Read()?.Address);
+        Assert.Equal($"{address}:443", XksSetup.FileOf(Layout).ReadServed()?.Listens);
         Assert.False(waiting.Exists);
     }
 
