@@ -60,12 +60,12 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
             );
             HardwareProof.RequireRenewal(identity.OwnerCertificate, request.Owner, request.OwnerRoot, "owner's", clock.GetUtcNow());
             HardwareProof.RequireRenewal(identity.ManufacturerCertificate, request.Manufacturer, request.ManufacturerRoot, "manufacturer's", clock.GetUtcNow());
-            await (EndsLater(request.Owner, identity.OwnerCertificate) ? OfIdentityAsync(request) : Task.CompletedTask);
+            await (Renews(request.Owner, identity.OwnerCertificate) ? OfIdentityAsync(request) : Task.CompletedTask);
         }
 
         // All HSMs share the cluster's certificate. Do not replace one that admins have installed since the job began.
         var isReplaced = (string?)arguments["replaces"] is { } former && !HasSha256(former, cluster.Identity.Certificate);
-        if ((bool?)arguments["with_cluster"] != true || isReplaced || !EndsLater((string)arguments["cluster"]!, cluster.Identity.Certificate))
+        if ((bool?)arguments["with_cluster"] != true || isReplaced || !Renews((string)arguments["cluster"]!, cluster.Identity.Certificate))
         {
             return Outcome.Ok;
         }
@@ -102,11 +102,12 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
         return present.GetCertHashString(HashAlgorithmName.SHA256) == sha256;
     }
 
-    private static bool EndsLater(string renewedPem, string presentPem)
+    /// <summary>Whether a job's certificate is another one than the present one, and lasts at least as long. Dates have only whole seconds.</summary>
+    internal static bool Renews(string renewedPem, string presentPem)
     {
         using X509Certificate2 renewed = Pem.OneCertificate(renewedPem, "the job's certificate");
         using X509Certificate2 present = Pem.OneCertificate(presentPem, "the present certificate");
-        return renewed.NotAfter > present.NotAfter;
+        return renewed.NotAfter >= present.NotAfter && !renewed.RawDataMemory.Span.SequenceEqual(present.RawDataMemory.Span);
     }
 
     private static IEnumerable<string> NamesAndKeysOf(string pem) =>

@@ -1,4 +1,6 @@
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clients.Approving;
 using Strongroom.Deployment.Clusters;
@@ -17,6 +19,8 @@ namespace Strongroom.Deployment.Procedures.Jobs;
 /// <summary>The job of <c>strongroom certificate renew</c>: new certificates for the HSMs, the cluster and the endpoints.</summary>
 public sealed class CertificateJob(JobRun run, bool withCluster)
 {
+    private const string TheCluster = "the cluster";
+
     // The group of HSMs whose turn it is. RunAsync sets it before it asks for approvals.
     private RenewalRequest _request = new([], withCluster);
 
@@ -32,30 +36,37 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
     {
         await run.RequireUpgradedAsync(cancel);
         var records = run.Records.Read();
-        var ownHsms = run.Records.OwnHsms;
         string[] clusterCertificate = withCluster ? [(await new ClusterControl(run.Layout).GetCertificatesAsync(run.Cluster, cancel)).ClusterCertificate] : [];
         return RenewalRequest.QuestionOf([.. _request.Hsms.Select(CertificateOf), .. clusterCertificate]);
 
-        string CertificateOf(string hsm)
-        {
-            var certificate = Array.Find(ownHsms, record => record.Hsm == hsm) is { } ownHsm
-                ? new HsmClusterFiles(run.Layout, ownHsm.Id).ReadIdentity()
-                : JobRecords.Find(records, HsmIdentity.Kind, hsm)?.Certificate;
-            return certificate
-                ?? throw new RefusalException($"{hsm} has not published its certificate yet.", "Start and unseal its machine, and repeat the command.");
-        }
+        string CertificateOf(string hsm) =>
+            FindCertificate(hsm, records)
+            ?? throw new RefusalException($"{hsm} has not published its certificate yet.", "Start and unseal its machine, and repeat the command.");
     }
+
+    private string? FindCertificate(string hsm, RecordSet records) =>
+        Array.Find(run.Records.OwnHsms, record => record.Hsm == hsm) is { } ownHsm
+            ? new HsmClusterFiles(run.Layout, ownHsm.Id).ReadIdentity()
+            : JobRecords.Find(records, HsmIdentity.Kind, hsm)?.Certificate;
 
     /// <exception cref="RefusalException">Admins must still approve it.</exception>
     public async Task RunAsync(CancellationToken cancel)
     {
+        List<string> unchanged = [];
         foreach (var group in await ListRemainingAsync(cancel))
         {
             _request = group;
-            await run.RunAsync(JobNames.Certificates, () => ReadApprovedAsync(cancel), open => _request.IsFor(open.ParseArguments()), cancel);
+            var job = await run.RunAsync(JobNames.Certificates, () => ReadApprovedAsync(cancel), open => _request.IsFor(open.ParseArguments()), cancel);
+            unchanged.AddRange(await ListUnchangedAsync(job.ParseArguments(), cancel));
         }
 
-        var renewed = $"the HSMs of {run.Cluster.Cluster}{(withCluster ? ", the cluster" : "")}";
+        foreach (var owner in unchanged.Distinct())
+        {
+            run.Progress.Warning($"The certificate of {owner} was not replaced, because it ends later than the new one.");
+        }
+
+        var hsms = unchanged.TrueForAll(owner => owner == TheCluster) ? "the HSMs" : "any other HSMs";
+        var renewed = $"{hsms} of {run.Cluster.Cluster}{(withCluster && !unchanged.Contains(TheCluster) ? $", {TheCluster}" : "")}";
         run.Progress.Done($"{renewed} and the endpoints with the built-in CA have new certificates");
         if (new EndpointFiles(run.Layout) is { Exist: true, HasInstalledCertificate: true })
         {
@@ -64,6 +75,30 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         }
 
         run.Progress.Line("Clients without a bundle need the CAs' new certificates before the old ones expire: docs/operate/certificates.md");
+    }
+
+    // An HSM never shortens the life of a certificate. Returns the owners of those that it has kept for this reason.
+    private async Task<List<string>> ListUnchangedAsync(JsonNode arguments, CancellationToken cancel)
+    {
+        var records = run.Records.Read();
+        List<string> unchanged =
+        [
+            .. _request.Hsms.Where(hsm => (string?)arguments["identities"]?[hsm]?[0] is { } offered && EndsLater(FindCertificate(hsm, records), offered)),
+        ];
+        if ((string?)arguments["cluster"] is { } ofCluster)
+        {
+            var present = await new ClusterControl(run.Layout).GetCertificatesAsync(run.Cluster, cancel);
+            unchanged.AddRange(EndsLater(present.ClusterCertificate, ofCluster) ? [TheCluster] : []);
+        }
+
+        return unchanged;
+    }
+
+    private static bool EndsLater(string? presentPem, string offeredPem)
+    {
+        using var present = presentPem is null ? null : X509Certificate2.CreateFromPem(presentPem);
+        using var offered = X509Certificate2.CreateFromPem(offeredPem);
+        return present?.NotAfter > offered.NotAfter;
     }
 
     // A group gets its request only when the earlier groups are done. So a repeated command continues at the group

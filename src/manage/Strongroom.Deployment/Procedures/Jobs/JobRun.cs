@@ -66,13 +66,14 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
 
     /// <summary>Opens a job, or continues the open one if it has these arguments. Returns when all machines have done their parts.</summary>
     /// <exception cref="RefusalException">Admins must still approve it, a part has failed, or a machine is away.</exception>
-    internal Task RunAsync(string name, JsonNode arguments, CancellationToken cancel) =>
+    internal Task<Job> RunAsync(string name, JsonNode arguments, CancellationToken cancel) =>
         RunAsync(name, () => Task.FromResult(arguments), open => open.Arguments == arguments.ToJsonString(), cancel);
 
     /// <inheritdoc cref="RunAsync(string, JsonNode, CancellationToken)"/>
     /// <param name="prepare">Returns the arguments. It is called only if no such job is open.</param>
     /// <param name="isWanted">Whether an open job does what the command was asked for.</param>
-    internal async Task RunAsync(string name, Func<Task<JsonNode>> prepare, Predicate<Job> isWanted, CancellationToken cancel)
+    /// <returns>The job with its arguments, which its record no longer has.</returns>
+    internal async Task<Job> RunAsync(string name, Func<Task<JsonNode>> prepare, Predicate<Job> isWanted, CancellationToken cancel)
     {
         var job = FindOpen(name);
 
@@ -97,6 +98,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         }
 
         await FollowAsync(job, mayAsk, cancel);
+        return job;
     }
 
     internal async Task RequireUpgradedAsync(CancellationToken cancel)

@@ -1,5 +1,8 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Servers;
@@ -10,6 +13,7 @@ using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Disk;
 using Strongroom.Manage.Tests.Deployment.Hsms;
+using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Procedures.Jobs;
 
@@ -71,6 +75,33 @@ public sealed class CertificateJobTests : EmptyDeployment
 
         Assert.Contains($"the HSMs of {site.Cluster.Cluster} and the endpoints with the built-in CA", site.Printed);
         Assert.Equal(isInstalled, site.Printed.Contains("so it is not renewed", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public async Task Renewal_says_when_the_cluster_keeps_a_certificate_that_ends_later(int presentDays, bool isKept)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        await using var site = new ScriptedHsms();
+        var hsm = site.Add();
+        hsm.On((GetCertificatesRequest _) => new GetCertificatesReply("", "", "", "", "", "") { ClusterCertificate = Issue(presentDays) });
+        var run = new JobRun(site.Layout, site.Cluster, new RecordedHsmCommands(), site.Folder);
+        var arguments = $$"""{"with_cluster":true,"hsms":["{{hsm.Name}}"],"cluster":{{JsonValue.Create(Issue(1)).ToJsonString()}} }""";
+        var job = run.Records.Open(new(JobNames.Certificates, "id", hsm.Name, arguments));
+        Assert.True(run.Records.TryWrite(job, new(job.Name, hsm.Name, job.Id) { State = PartState.Finished }));
+
+        await new CertificateJob(run, withCluster: true).RunAsync(Cancel);
+
+        Assert.Equal(isKept, site.Printed.Contains("The certificate of the cluster was not replaced", StringComparison.Ordinal));
+        Assert.Equal(!isKept, site.Printed.Contains("the cluster and the endpoints", StringComparison.Ordinal));
+
+        string Issue(int days)
+        {
+            var request = new CertificateRequest("CN=cluster", key, HashAlgorithmName.SHA256);
+            using var certificate = request.CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(days));
+            return certificate.ExportCertificatePem();
+        }
     }
 
     [Fact]
