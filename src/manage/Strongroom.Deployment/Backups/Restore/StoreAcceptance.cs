@@ -31,6 +31,7 @@ public sealed class StoreAcceptance(
     private static readonly TimeSpan FollowsWithin = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan AppliedWithin = TimeSpan.FromSeconds(60);
     private readonly ClusterControl _clusters = new(layout);
+    private readonly LostKeyChanges _lostKeyChanges = new(layout, progress);
     private bool _areSignaturesUsed;
 
     /// <summary>Whether the admins also turn the setting require-fips-provider off.</summary>
@@ -48,6 +49,10 @@ public sealed class StoreAcceptance(
     // A recovery ignores an unfinished restore, because a recovery must not stop halfway.
     private bool IsRecovering => cluster.Member is { IsRecovering: true };
 
+    // With etcd, the KMS's servers may all be on other machines.
+    private bool MayHaveKms =>
+        cluster.Member is not null || new KmsFiles(layout).Read()?.Cluster == cluster.Cluster || new KmsInBackups(layout).WaitingCluster == cluster.Cluster;
+
     /// <summary>Lets the admins accept the store. Throws unless the HSMs and the KMS serve afterwards.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
@@ -55,6 +60,7 @@ public sealed class StoreAcceptance(
         await AwaitForkBackupsAsync(cancel);
         var isDecided = await AcceptAtHsmsAsync(cancel);
         IsClusterAccepted = true;
+        _lostKeyChanges.Report();
         var lostServers = new LostKmsServers(layout, cluster, progress, time);
         if (isDecided)
         {
@@ -82,13 +88,7 @@ public sealed class StoreAcceptance(
         if (failed.Length < hsms.Length && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && new EndpointFiles(layout).Exist)
         {
             await RequireClientCertificateAsync(hsms, cancel);
-            await KmsReturn.AwaitAsync(
-                layout,
-                statement => _clusters.ApproveRepairAsync(cluster, statement, AskAdminsForKms(), cancel),
-                progress,
-                time,
-                cancel
-            );
+            await KmsReturn.AwaitAsync(layout, statement => ApproveForKmsAsync(statement, cancel), progress, time, cancel, _lostKeyChanges.Report);
             if (lostServers.ArePending && !IsRecovering)
             {
                 var askWithoutNewPrompt = isDecided || AreAdminsNamed ? askAdmins : null;
@@ -221,6 +221,11 @@ public sealed class StoreAcceptance(
 
     private async Task AcceptAtAsync(string id, bool isFork, CancellationToken cancel)
     {
+        if (MayHaveKms)
+        {
+            _lostKeyChanges.Announce();
+        }
+
         var credentials = askAdmins();
         _areSignaturesUsed = true;
 
@@ -253,6 +258,12 @@ public sealed class StoreAcceptance(
 
             progress.Line($"{id}: was accepted meanwhile, by another command.");
         }
+    }
+
+    private Task<ReadOnlyMemory<byte>> ApproveForKmsAsync(string statement, CancellationToken cancel)
+    {
+        _lostKeyChanges.Announce();
+        return _clusters.ApproveRepairAsync(cluster, statement, AskAdminsForKms(), cancel);
     }
 
     // Drops signatures that were already used. Each fits only one statement, and would count like a wrong password.

@@ -15,6 +15,11 @@ $ until kms CreateKey
 $ kms Encrypt '{"KeyId": "$KEY", "Plaintext": "c2VjcmV0"}'
 "CiphertextBlob": "{BLOB}"
 
+# `store accept` names this search for the calls to repeat.
+$ kms TagResource '{"KeyId": "$KEY", "Tags": [{"TagKey": "team", "TagValue": "shop"}]}'
+$ strongroom trail list --operation TagResource --result ok --since 1h --lines 100000 --json
+"keyId":"$KEY"…"shop"
+
 $ strongroom backup create --out file --region xx-central-1
 2> Choose either a file or a region
 [exit 1]
@@ -212,9 +217,13 @@ $ strongroom status
 unaccepted
 [exit 1]
 $ strongroom store accept $ADMIN
+2> later changes to tags, key policies and grants of its keys are lost.
 2> --as once for each admin
+! trail list
 [exit 1]
 $ strongroom store accept $ADMINS
+2> Tags, key policies and grants of KMS keys are as they were in the accepted records.
+2> trail list --operation OPERATION --result ok --since TIME --lines 100000 --json --dir $PWD/b
 accepted as it was at epoch 1, sequence … epoch 2 has begun
 . $PWD/b/env
 ! nothing to accept
@@ -222,6 +231,7 @@ $ strongroom store accept
 there is nothing to accept.
 ! accepted as it was
 ! are enrolled again
+! key policies
 $ strongroom restore --replace-endpoint --dir b --drill --address $MACHINE_ADDRESS
 The KMS of $CLUSTER is in use. No other KMS waits.
 $ strongroom hsm list

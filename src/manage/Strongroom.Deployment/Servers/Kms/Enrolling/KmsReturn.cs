@@ -39,13 +39,15 @@ internal static class KmsReturn
 
     /// <param name="layout">A deployment with a KMS.</param>
     /// <param name="approve">Returns the admins' approval of a statement. Null: older records are not accepted.</param>
+    /// <param name="whenAccepted">Called after each acceptance of older records.</param>
     /// <exception cref="RefusalException">The KMS does not serve, or has unusable keys.</exception>
     public static async Task AwaitAsync(
         Layout layout,
         Func<string, Task<ReadOnlyMemory<byte>>>? approve,
         IProgress<ProgressReport> progress,
         TimeProvider time,
-        CancellationToken cancel
+        CancellationToken cancel,
+        Action? whenAccepted = null
     )
     {
         var kms = new KmsMaintenance(layout, time);
@@ -66,6 +68,7 @@ internal static class KmsReturn
                 var approval = await approve(OlderRecords.StatementOf(question));
                 await kms.AskAsync(new() { AcceptOlder = approval.ToArray() }, cancel);
                 progress.Done($"the KMS's records are accepted as they were at sequence {question.Head.Sequence}");
+                whenAccepted?.Invoke();
                 poll = new PollTimer(MaxWait, time);
                 retry = new PollTimer(MaxRetry, time);
             }
