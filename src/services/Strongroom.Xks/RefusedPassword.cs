@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Text;
+using Strongroom.Files;
 
 namespace Strongroom.Xks;
 
@@ -24,7 +26,8 @@ internal sealed class RefusedPassword(XksFile file, XksRecord record)
     {
         try
         {
-            File.WriteAllText(file.RefusalFile, _settings + cause);
+            // Commands and the servers can be different users, and each may have written the file last.
+            DurableFile.Replace(file.RefusalFile, Encoding.UTF8.GetBytes(_settings + cause), UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
         catch (IOException)
         {

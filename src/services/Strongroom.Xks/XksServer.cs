@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
 using Strongroom.Aws.Records;
@@ -94,13 +93,7 @@ public sealed class XksServer(
             AnswerWithin = AnswerWithin,
             Connections = Math.Max(1, Environment.ProcessorCount / 4),
         };
-        var refused = new RefusedPassword(file, record);
-        await using var login = new StandingLogin(new HsmClient(options), record.User, Encoding.UTF8.GetBytes(record.Password))
-        {
-            EncryptionKeySize = XksKeys.KeySize,
-            RefusedBefore = refused.Cause,
-            NoteWrongPassword = refused.Note,
-        };
+        await using var login = XksLogin.Create(file, record, options);
         var certificate = new ServedCertificate(FindFile(record.Certificate), FindFile(record.CertificateKey), _log);
         _ = certificate.Current; // Fails now if the files can't be used.
         var keys = new XksKeys(login, record.User);

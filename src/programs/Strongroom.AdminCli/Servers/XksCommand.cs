@@ -85,7 +85,7 @@ internal static class XksCommand
                     "create",
                     "Serve a key store, or change its keys and callers. Prints the values that AWS asks for when you create the key store there.",
                     "strongroom xks key-store create team-a --hsm-key backup-key",
-                    AddStore,
+                    AddStoreAsync,
                     Store,
                     Keys,
                     Principals
@@ -154,10 +154,12 @@ internal static class XksCommand
         Screen.Command(OwnCommand.In(layout, "xks key-store create --hsm-key LABEL"));
     }
 
-    private static void AddStore(ParseResult parsed)
+    private static async Task AddStoreAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var store = Stores(parsed).Add(PathOf(parsed), parsed.GetValue(Keys) ?? [], parsed.GetValue(Principals) ?? []);
+        var keys = parsed.GetValue(Keys) ?? [];
+        var store = Stores(parsed).Add(PathOf(parsed), keys, parsed.GetValue(Principals) ?? []);
         Show(store.Path, store.Credentials[^1]);
+        await Stores(parsed).WarnOfMissingKeysAsync(keys, Screen.Progress, cancel);
     }
 
     private static void RemoveStore(ParseResult parsed)

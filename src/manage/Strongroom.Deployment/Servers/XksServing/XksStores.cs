@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Strongroom.Aws.Records;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Xks;
@@ -11,6 +13,8 @@ namespace Strongroom.Deployment.Servers.XksServing;
 public sealed partial class XksStores(Layout layout, TimeProvider time)
 {
     private const string PathEnd = "/kms/xks/v1";
+    private static readonly TimeSpan ReachWithin = TimeSpan.FromSeconds(2);
+
     private DeploymentRecords Records => new EndpointFiles(layout).Records;
 
     public static string PathOf(string prefix) =>
@@ -35,6 +39,38 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
             return stores.Aggregate(all, (next, store) => next.With(XksStore.Kind, With(store, keys, principals)));
         });
         return StoresAt(changed, path)[0];
+    }
+
+    /// <summary>Warns of each key that the proxy's user does not have. It never refuses, because a script may create the key later, or the HSMs may be sealed.</summary>
+    public async Task WarnOfMissingKeysAsync(string[] keys, IProgress<ProgressReport> progress, CancellationToken cancel)
+    {
+        if (keys is [])
+        {
+            return;
+        }
+
+        var proxy = RequireProxy();
+        var clusters = new ClusterControl(layout);
+        try
+        {
+            var options = await clusters.ClientOptionsAsync(clusters.Find(proxy.Cluster), cancel);
+            options = options with { ReachWithin = ReachWithin, StopsWhenCertificateIsRefused = true };
+            await using var login = XksLogin.Create(XksSetup.FileOf(layout), proxy, options);
+            foreach (var key in keys.Distinct())
+            {
+                if (await login.FindAsync(key, cancel) is [])
+                {
+                    progress.Warning(
+                        $"{proxy.User} has no key {key} in {proxy.Cluster}, so AWS can't use it yet. To create the key, run this as {proxy.User}:\n"
+                            + $"cloudhsm-cli key generate-symmetric aes --label {key} --key-length-bytes 32 --attributes encrypt=true decrypt=true"
+                    );
+                }
+            }
+        }
+        catch (Exception unknown) when (unknown is RefusalException or HsmRefusedException or HsmUnreachableException or HsmNotTrustedException or IOException)
+        {
+            progress.Note($"Cannot check whether the keys exist: {unknown.Message}");
+        }
     }
 
     public void Remove(string path) => Change(path, (all, _) => all.Without(XksStore.Kind, store => store.Path == path));

@@ -40,7 +40,11 @@ $ strongroom xks key-store create team
 $ strongroom xks key-store create team --hsm-key 'a b'
 2> AWS can't ask for a key with the label 'a b'
 [exit 1]
+$ generate-key xks:password1 one encrypt
 $ strongroom xks key-store create team --hsm-key one two
+2> xks has no key two in $CLUSTER
+2> cloudhsm-cli key generate-symmetric aes --label two
+! has no key one
 "XksProxyUriPath": "/team/kms/xks/v1"
 "AccessKeyId": "{FIRST}"
 "RawSecretAccessKey": "{FIRST_SECRET}"
