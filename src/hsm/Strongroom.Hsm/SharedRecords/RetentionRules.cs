@@ -24,13 +24,14 @@ internal static class RetentionRules
     public static bool IsSetByRestore(string name) =>
         name.StartsWith(SharedJson.Settings, StringComparison.Ordinal) && !name.StartsWith(OfApi, StringComparison.Ordinal);
 
+    /// <param name="namesReceivers">False while an HSM of an earlier release is in the cluster. Approvals count only if all HSMs derive the same text.</param>
     /// <returns>The operation that admins must approve. Null if the change needs no approvals.</returns>
-    public static string? FindOperationText(SharedRecordSet records, SharedRecord record)
+    public static string? FindOperationText(SharedRecordSet records, SharedRecord record, bool namesReceivers)
     {
         return record.Name switch
         {
             Deletion => $"give up {(string?)SharedJson.Read(record)?["subject"]}",
-            AuditRetention.Record => DescribeAuditChange(Before(), After()),
+            AuditRetention.Record => DescribeAuditChange(Before(), After(), namesReceivers),
             OfApi + "cluster" => DescribeIfLower(value => value is null ? BackupDays : (int?)value["retention_days"] ?? 0, "keep backups for only", "days"),
             SharedJson.Settings + "kms/trail_days" => DescribeIfLower(value => (int?)value ?? TrailDays, "keep the trail for only", "days"),
             SharedJson.Settings + "kms/trail_gigabytes" => DescribeIfLower(value => (int?)value ?? TrailGigabytes, "limit the trail to", "GiB"),
@@ -56,18 +57,21 @@ internal static class RetentionRules
 
     private static bool NeverExpires(JsonNode? backup) => (bool?)backup?["never_expires"] == true;
 
-    private static string? DescribeAuditChange(JsonNode? before, JsonNode? after)
+    private static string? DescribeAuditChange(JsonNode? before, JsonNode? after, bool namesReceivers)
     {
         var retention = AuditRetention.Of(after);
-        string[] dropped = [.. Deliveries(before).Except(Deliveries(after))];
+        IEnumerable<string> remaining = Deliveries(after).Select(delivery => delivery.Text);
+        (string Text, JsonNode? Name)[] dropped = [.. Deliveries(before).ExceptBy(remaining, delivery => delivery.Text)];
         string[] changed = [.. ChangedConnections(before, after)];
         if (dropped is [] && changed is [] && !retention.KeepsLessThan(AuditRetention.Of(before)))
         {
             return null;
         }
 
-        string stops = string.Concat(dropped.Select(delivery => $". Stop sending {delivery}"));
+        string stops = string.Concat(dropped.Select(delivery => $". Stop sending {delivery.Text}{Mention(delivery.Name)}"));
         return $"keep the audit logs {retention.Describe()}{stops}{string.Concat(changed)}";
+
+        string Mention(JsonNode? name) => namesReceivers && name is not null ? $" (the receiver {name.ToJsonString()})" : "";
     }
 
     // Describes the receivers whose protocol or CA changes, because a wrong one also ends the delivery.
@@ -90,15 +94,15 @@ internal static class RetentionRules
         return $"over {kind}, with {trusted}";
     }
 
-    private static IEnumerable<string> Deliveries(JsonNode? audit)
+    private static IEnumerable<(string Text, JsonNode? Name)> Deliveries(JsonNode? audit)
     {
         foreach (JsonNode? receiver in Receivers(audit))
         {
             string? address = AddressOf(receiver);
-            yield return $"the audit logs to {address}";
+            yield return ($"the audit logs to {address}", receiver?["name"]);
             if ((bool?)receiver?["calls"] == true)
             {
-                yield return $"the trail to {address}";
+                yield return ($"the trail to {address}", receiver["name"]);
             }
         }
     }

@@ -1,3 +1,4 @@
+using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Time;
 using Strongroom.Store.Commits;
@@ -67,7 +68,7 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
             return _machines.Of(record);
         }
 
-        string? operation = RetentionRules.FindOperationText(state.Shared, record);
+        string? operation = RetentionRules.FindOperationText(state.Shared, record, namesReceivers: state.Membership.CanAllRead(FormRecord.OnDemand));
         return operation is null || jobs.Permits(record) || IsPartOfRestore(record) ? Requirement.None : new(operation);
     }
 

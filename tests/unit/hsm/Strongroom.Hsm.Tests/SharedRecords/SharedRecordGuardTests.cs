@@ -43,6 +43,8 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
         ("hsm/audit", null, "{'forward':[{'to':'a:1'}]}", null),
         ("hsm/audit", "{'forward':[{'to':'a:1'}]}", "{'forward':[{'to':'b:1'}]}", "Stop sending the audit logs"),
         ("hsm/audit", "{'forward':[{'to':'a:1','calls':true}]}", "{'forward':[{'to':'a:1'}]}", "Stop sending the trail"),
+        ("hsm/audit", "{'forward':[{'name':'siem','to':'a:1'}]}", null, "to \"a:1\" (the receiver \"siem\")"),
+        ("hsm/audit", "{'forward':[{'name':'siem','to':'a:1'}]}", "{'forward':[{'name':'other','to':'a:1'}]}", null),
         ("hsm/audit", "{'forward':[{'to':'a:1'}]}", "{'forward':[{'to':'a:1','ca':'other'}]}", "with the CA SHA-256"),
         ("hsm/audit", "{'forward':[{'to':'a:1'}]}", "{'forward':[{'to':'a:1','kind':'otlp'}]}", "otlp"),
         ("hsm/audit", "{'forward':[{'to':'a:1'}]}", "{'forward':[{'to':'a:1','kind':'syslog','calls':true}]}", null),
