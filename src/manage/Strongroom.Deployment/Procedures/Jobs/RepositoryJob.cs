@@ -4,6 +4,7 @@ using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Sandbox;
@@ -44,18 +45,13 @@ public static class RepositoryJob
         await ProbeAsync(run.Layout, region, shared, cancel);
         var arguments = new JsonObject { ["region"] = region, ["store"] = JsonSerializer.SerializeToNode(shared, RegionJson.Default.RegionRecord) };
         var isRepeated = former == shared && run.IsDone(JobNames.Repository, arguments);
-        if (!isRepeated)
+        if (!isRepeated && former == shared && IsSettled(run, region, shared))
         {
-            // The job still runs, because a cancelled move may have left other machines behind.
-            if (former == shared && run.FindOpen(JobNames.Repository) is null)
-            {
-                run.Progress.Line($"This machine already uses {PlaceOf(repository)} with these settings.");
-                run.Progress.Line("Nothing changes, unless another machine has not finished an earlier move.");
-            }
-
-            await run.RunAsync(JobNames.Repository, arguments, cancel);
+            run.Progress.Done($"there is nothing to do: {region} already has its backups in {PlaceOf(repository)}, with these settings");
+            return;
         }
 
+        await (isRepeated ? Task.CompletedTask : run.RunAsync(JobNames.Repository, arguments, cancel));
         run.Progress.Done($"every machine stores the backups of {region} in {repository.Store}, and has copied its earlier ones");
         await new ManualBackups(run.Layout).StoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
         if (former == shared)
@@ -136,6 +132,14 @@ public static class RepositoryJob
                 }
             }
         }
+    }
+
+    // Whether no machine is on its way to another repository. After a cancelled move, this machine may not have followed the cluster's setting yet.
+    private static bool IsSettled(JobRun run, string region, RegionRecord repository)
+    {
+        var setting = run.Records.Read().Find(SharedValue.Kind, new RepositorySetting(run.Layout, region).Name);
+        var ofCluster = JsonNode.Parse(setting?.Json ?? "{}")!["store"]?.Deserialize(RegionJson.Default.RegionRecord);
+        return run.FindOpen(JobNames.Repository) is null && ofCluster == repository;
     }
 
     // The servers never give up on a lost repository, so waiting for them would not end.

@@ -122,6 +122,8 @@ includes the proof in …/tested-backups/hsm-…
 
 # The former repository names the new one, until the backups move back.
 $ mkdir next
+$ strongroom backup repository move repository/ --no-wait
+ok there is nothing to do: xx-central-1 already has its backups in $PWD/repository
 $ strongroom backup repository move next $ADMINS
 $ strongroom backup list --repository repository
 2> the backups of $CLUSTER have moved to "$PWD/next"

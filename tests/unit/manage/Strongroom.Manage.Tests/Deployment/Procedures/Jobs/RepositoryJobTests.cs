@@ -120,19 +120,19 @@ public sealed class RepositoryJobTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Move_needs_no_job_only_when_this_machine_and_the_last_job_have_the_repository()
+    public async Task Move_without_a_shared_setting_needs_a_job_unless_this_machine_and_the_last_job_have_the_repository()
     {
         var cancel = TestContext.Current.CancellationToken;
         var other = _next with { Store = Directory.CreateDirectory(_hsms.Folder.PathOf("other")).FullName };
         new RegionFiles(_hsms.Layout).Replace("xx-west-1", _next, new string('a', 64), hasLogs: true);
 
         // The steps are skipped, so this machine keeps its repository.
-        Assert.Equal((true, true), await MoveAsync(_next));
-        Assert.Equal((false, false), await MoveAsync(_next));
-        Assert.Equal((true, false), await MoveAsync(other));
-        Assert.Equal((true, false), await MoveAsync(other));
+        Assert.True(await OpensJobAsync(_next));
+        Assert.False(await OpensJobAsync(_next));
+        Assert.True(await OpensJobAsync(other));
+        Assert.True(await OpensJobAsync(other));
 
-        async Task<(bool HasNewJob, bool SaysUnchanged)> MoveAsync(RegionRecord repository)
+        async Task<bool> OpensJobAsync(RegionRecord repository)
         {
             var last = _hsms.Stored.Find(Job.Kind, JobNames.Repository)?.Id;
             var progress = new FailingBackup(Problem.BackupNotStored);
@@ -141,8 +141,7 @@ public sealed class RepositoryJobTests : IAsyncDisposable
             var move = RepositoryJob.RunAsync(run, "xx-west-1", repository, cancel);
 
             Assert.Equal(FailingBackup.Cause, (await Assert.ThrowsAsync<RefusalException>(() => move)).Message);
-            var saysUnchanged = progress.Printed.Contains($"already uses {_next.Store}", StringComparison.Ordinal);
-            return (_hsms.Stored.Find(Job.Kind, JobNames.Repository)?.Id != last, saysUnchanged);
+            return _hsms.Stored.Find(Job.Kind, JobNames.Repository)?.Id != last;
         }
     }
 
