@@ -17,6 +17,9 @@ public sealed record HsmDescription(string Hsm, CloudHsmState State, string Caus
     /// <summary>Null unless an HSM on another machine has answered the probe.</summary>
     internal HsmProbe? Probe { get; init; }
 
+    /// <summary>Null unless an HSM on another machine has answered.</summary>
+    internal string? RootOfTrust { get; init; }
+
     [JsonIgnore]
     public bool IsSealed { get; init; }
 }

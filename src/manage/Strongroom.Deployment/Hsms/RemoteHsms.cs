@@ -82,12 +82,17 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     private async Task<HsmDescription> DescribeAsync(HsmPlace place, CancellationToken cancel)
     {
         var options = cluster with { Hsms = [new IPEndPoint(IPAddress.Parse(place.Address), place.Port)], FollowCluster = false };
-        string? version = null;
+        GetClusterInfoReply? info = null;
         HsmProbe? probe = null;
         var trouble = await FindTroubleAsync(options, AskVersionAndProbeAsync, AnswerWithin, cancel);
         if (trouble is NoTrouble)
         {
-            return new(place.Hsm, CloudHsmState.Active, "", place.Address, place.Zone) { Version = version, Probe = probe };
+            return new(place.Hsm, CloudHsmState.Active, "", place.Address, place.Zone)
+            {
+                Version = info?.Version,
+                RootOfTrust = info?.RootOfTrust,
+                Probe = probe,
+            };
         }
 
         var isSealed = await IsSealedAsync(place, cancel);
@@ -95,9 +100,9 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
 
         async Task<string?> AskVersionAndProbeAsync(HsmClient client, CancellationToken within)
         {
-            version = (await client.GetClusterInfoAsync(within)).Version;
+            info = await client.GetClusterInfoAsync(within);
             probe = await HsmProbe.RunAsync(client, cluster.ClusterId!, within);
-            return version;
+            return info.Value.Version;
         }
     }
 

@@ -23,17 +23,26 @@ public static class SharesJob
     {
         var (set, id) = RootOfTrustFiles.ReadSet(setFile);
         var unfit = run.Records.OwnHsms.FirstOrDefault(hsm =>
-            RootOfTrustFiles.SetOf(run.Layout.Hsm(hsm.Id)) is null || RootsOfTrust.HasPassphrase(hsm.RootOfTrust)
+            RootOfTrustFiles.SetOf(run.Layout.Hsm(hsm.Id)) is not { } present || NeedsPassphrase(hsm.RootOfTrust, present, id)
         );
         if (unfit is not null)
         {
             throw new RefusalException(
-                $"The root of trust of {unfit.Hsm} is {unfit.RootOfTrust}, so only its own machine can change it.",
+                OnlyOwnMachine(unfit.Hsm, unfit.RootOfTrust),
                 OwnCommand.In(run.Layout, "root-of-trust set", "--hsm", unfit.Hsm, "--share-set", setFile)
             );
         }
 
-        if (run.FindOpen(JobNames.Shares) is null && await DoAllHsmsHaveSetAsync(run, id, cancel))
+        var elsewhere = await ReadElsewhereAsync(run, cancel);
+        if (Array.Find(elsewhere, hsm => NeedsPassphrase(hsm.RootOfTrust, hsm.Probe?.ShareSet, id)) is { } other)
+        {
+            throw new RefusalException(
+                OnlyOwnMachine(other.Hsm, other.RootOfTrust!),
+                $"Copy share-set.json to {other.Address}, and run this there. Then repeat this command.\n{SetElsewhere(run.Layout, other.Hsm)}"
+            );
+        }
+
+        if (run.FindOpen(JobNames.Shares) is null && DoAllHsmsHaveSet(run, elsewhere, id))
         {
             run.Progress.Warning($"Nothing was replaced, because every HSM already has set {id}. Its shares still open the cluster. To create other shares:");
             run.Progress.Command(OwnCommand.Of("shares create --help"));
@@ -64,6 +73,11 @@ public static class SharesJob
             return [Check("keep the root of trust", () => turn.Progress.Line(WithoutShares(turn.Hsm.Hsm)))];
         }
 
+        if (RootsOfTrust.HasPassphrase(root))
+        {
+            return [Check("check that the HSM has the new set", RequireSet)];
+        }
+
         return
         [
             Change("ask the share holders", cancel => AskHoldersAsync("", cancel)).Unless(() => turn.Hsm.Hsm != turn.Job.First || HasSet()),
@@ -74,6 +88,15 @@ public static class SharesJob
         ];
 
         bool HasSet() => RootOfTrustFiles.SetOf(stateFolder) == (string?)JsonNode.Parse(set)!["id"];
+
+        // The command could not refuse this HSM if its machine was down.
+        void RequireSet()
+        {
+            if (!HasSet())
+            {
+                throw new RefusalException(OnlyOwnMachine(turn.Hsm.Hsm, root), $"Run there: {SetElsewhere(turn.Layout, turn.Hsm.Hsm)}");
+            }
+        }
 
         // Asks the holders if the HSM refuses. That happens if the first HSM had the set already, or was removed.
         async Task ReplaceAsync(CancellationToken cancel)
@@ -104,9 +127,17 @@ public static class SharesJob
         }
     }
 
-    private static async Task<bool> DoAllHsmsHaveSetAsync(JobRun run, string id, CancellationToken cancel)
+    // A job can't seal a new root key under a passphrase, because it does not have the passphrase.
+    private static bool NeedsPassphrase(string? root, string? presentSet, string newSet) =>
+        root is not null && RootsOfTrust.HasPassphrase(root) && presentSet is { Length: > 0 } && presentSet != newSet;
+
+    private static string OnlyOwnMachine(string hsm, string root) => $"The root of trust of {hsm} is {root}, so only its own machine can change it.";
+
+    private static string SetElsewhere(Layout layout, string hsm) =>
+        OwnCommand.Elsewhere(layout.Root, "root-of-trust set", "--hsm", hsm, "--share-set", "share-set.json");
+
+    private static bool DoAllHsmsHaveSet(JobRun run, HsmDescription[] elsewhere, string id)
     {
-        var elsewhere = await ReadElsewhereAsync(run, cancel);
         var ownSets = run.Records.OwnHsms.Select(hsm => RootOfTrustFiles.SetOf(run.Layout.Hsm(hsm.Id)));
         return ownSets.All(set => set == id) && elsewhere.All(hsm => hsm.Probe?.ShareSet == id || HasNoShares(hsm));
     }

@@ -34,7 +34,14 @@ public sealed class RemoteHsmsTests : IAsyncDisposable
 
         var found = Assert.Single(await Others.DescribeAsync(local, Cancel));
 
-        Assert.Equal(new HsmDescription(Place.Hsm, CloudHsmState.Active, "", Place.Address, "b") { Version = "1.2.3" }, found with { Probe = null });
+        Assert.Equal(
+            new HsmDescription(Place.Hsm, CloudHsmState.Active, "", Place.Address, "b") { Version = "1.2.3" },
+            found with
+            {
+                Probe = null,
+                RootOfTrust = null,
+            }
+        );
         Assert.Equal(new HsmProbe(MachineFolder.ClusterName, "no key", ShareSet: "set"), found.Probe! with { ClockOffset = default });
         Assert.InRange(found.Probe!.ClockOffset.TotalMinutes, 55, 61);
     }

@@ -53,6 +53,34 @@ public sealed class SharesJobTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData("old", true)]
+    [InlineData("new", false)]
+    public async Task Hsm_with_a_passphrase_on_another_machine_must_get_the_set_before_the_job(string set, bool isRefused)
+    {
+        await using var remote = new ScriptedServingHsm();
+        await AddHsmWithRemoteAsync(remote, new("", 0, set), "tpm2+passphrase");
+
+        var refusal = await Record.ExceptionAsync(ReplaceAsync) as RefusalException;
+
+        Assert.Equal(isRefused, refusal?.Remedy?.EndsWith($"--hsm {remote.Hsm.Name} --share-set share-set.json", StringComparison.Ordinal) == true);
+        Assert.Null(Run.FindOpen(JobNames.Shares));
+    }
+
+    [Theory]
+    [InlineData("old", true)]
+    [InlineData("new", false)]
+    public async Task Part_of_an_hsm_with_a_passphrase_is_done_once_it_has_the_set(string set, bool isRefused)
+    {
+        var name = AddHsm("tpm2+passphrase", set);
+        var job = new Job(JobNames.Shares, "id", name, """{"share_set":"{\"id\":\"new\"}"}""");
+        var step = Assert.Single(SharesJob.Replace(new(_hsms.Layout, _hsms.Cluster, Run.Records.OwnHsms[0], job, new RecordedHsmCommands(), _hsms.Folder)));
+
+        var refusal = await Record.ExceptionAsync(() => step.Run(Cancel));
+
+        Assert.Equal(isRefused ? $"The root of trust of {name} is tpm2+passphrase, so only its own machine can change it." : null, refusal?.Message);
+    }
+
+    [Theory]
     [InlineData("", "new", false)]
     [InlineData("", "", false)]
     [InlineData("", "old", true)]
@@ -106,9 +134,9 @@ public sealed class SharesJobTests : IAsyncDisposable
     }
 
     // This machine's HSM has the new set. Returns its name.
-    private async Task<string> AddHsmWithRemoteAsync(ScriptedServingHsm remote, ProbeReply probe)
+    private async Task<string> AddHsmWithRemoteAsync(ScriptedServingHsm remote, ProbeReply probe, string root = "file")
     {
-        var info = new GetClusterInfoReply(_hsms.Cluster.Cluster, remote.Hsm.Name, 0, "FIPS", false, "file", "1.0.0");
+        var info = new GetClusterInfoReply(_hsms.Cluster.Cluster, remote.Hsm.Name, 0, "FIPS", false, root, "1.0.0");
         remote.Hsm.On((GetClusterInfoRequest _) => info);
         remote.Hsm.On((ProbeRequest _) => probe);
         await using var control = new ControlClient(remote.Hsm.Link);
