@@ -177,8 +177,7 @@ internal static class RestoreCommand
 
             string[] drillOption = backupOptions.WithoutRegionStore ? [ReleasedDrillOption] : [];
             var store = options.Machine is not null ? null : StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
-            passphrase ??=
-                pod is null || RootsOption.HasPassphraseFile(parsed) ? RootsOption.ReadPassphrase(parsed, ceremony) : pod.Typed.ReadRootsPassphrase();
+            passphrase ??= ReadRootsPassphrase(parsed, pod, ceremony, backup.Cluster);
             var newHsm = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, backupOptions.Address, store)
             {
                 Options = NewHsmOptions.Given(parsed),
@@ -186,7 +185,7 @@ internal static class RestoreCommand
             };
             var input = new RestoreInput(path, backup, newHsm, backupOptions)
             {
-                RootsPassphrase = [.. passphrase],
+                RootsPassphrase = [.. passphrase ?? []],
                 OptionsToContinue = [.. OptionsToContinue(parsed, path), .. drillOption],
                 AskAdmins = () => approvals.AskAdmins("to accept this"),
                 WaivesFipsProvider = parsed.GetValue(StoreCommand.WaiveFipsProvider),
@@ -204,6 +203,18 @@ internal static class RestoreCommand
 
             return missing;
         }
+    }
+
+    // Returns null if the passphrase is not needed. A pipe's line is read even then. Otherwise it would be taken for the next secret.
+    private static byte[]? ReadRootsPassphrase(ParseResult parsed, PodContext? pod, string ceremony, string cluster)
+    {
+        if (pod is not null && !RootsOption.HasPassphraseFile(parsed))
+        {
+            return pod.Typed.ReadRootsPassphrase();
+        }
+
+        var isNeedless = !Console.IsInputRedirected && ClusterRestore.HasLoaded(parsed.Layout(), cluster);
+        return isNeedless ? null : RootsOption.ReadPassphrase(parsed, ceremony);
     }
 
     /// <summary>Returns the options with which the user repeats an interrupted restore.</summary>

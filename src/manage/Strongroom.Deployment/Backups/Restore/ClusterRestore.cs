@@ -101,6 +101,10 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     /// <summary>Whether DIR has an unfinished restore. Its journal exists before strongroom.json does.</summary>
     public static bool HasBegun(Layout layout) => new Journal(layout).Read().Any(entry => entry.Command == LoadedBackup.Command);
 
+    /// <summary>Whether an HSM in DIR has this cluster's keys. A repeated restore then certifies no HSM.</summary>
+    public static bool HasLoaded(Layout layout, string? cluster) =>
+        DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.Cluster == cluster && layout.HasJoined(hsm.Id));
+
     /// <summary>Whether an unfinished restore of this cluster began as a drill.</summary>
     public static bool BeganAsDrill(Layout layout, string cluster)
     {

@@ -113,13 +113,11 @@ public sealed class RepositoryRestore(
     private string? FindLoaded(ListedBackup[] candidates) =>
         new Journal(layout)
             .Read()
-            .Where(entry => HasJoinedHsm(entry.Cluster))
+            .Where(entry => ClusterRestore.HasLoaded(layout, entry.Cluster))
             .Select(entry => entry.Backup?.Id)
             .FirstOrDefault(id => candidates.Any(backup => backup.Id == id));
 
-    private bool IsRestored(ListedBackup backup) => !ClusterRestore.HasBegun(layout) && HasJoinedHsm(backup.Entry?.Content);
-
-    private bool HasJoinedHsm(string? cluster) => DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.Cluster == cluster && layout.HasJoined(hsm.Id));
+    private bool IsRestored(ListedBackup backup) => !ClusterRestore.HasBegun(layout) && ClusterRestore.HasLoaded(layout, backup.Entry?.Content);
 
     private void WarnOfGaps(ListedBackup chosen, ListedBackup[] older)
     {

@@ -276,6 +276,11 @@ $CLUSTER is restored into
 2> The backup was made without the cluster's KMS
 2> Otherwise, accept this one.
 [exit 1]
+$ strongroom restore --backup cluster.backup --root-key $ROOT_KEY --ceremony locked --drill
+?
+$CLUSTER is restored into
+! Passphrase of the identity CAs
+[exit 1]
 $ power-off e
 
 # A restored cluster shows itself in the repository at once, so that the lost site is warned if it returns.
