@@ -120,7 +120,12 @@ public sealed class ClusterBackupTests : IAsyncDisposable
 
         var written = await new LocalBackupFiles(_site.Layout).BackupAsync(Owner with { Cluster = ClusterName }, backup, Cancel);
 
-        var position = new BackupPosition(2, 3, hasKms ? 6UL : null) { UnusableKeys = 7, Proof = "AQID", Signature = "AQIDBAUG" };
+        var position = new BackupPosition(2, 3, hasKms ? 6UL : null)
+        {
+            UnusableKeys = 7,
+            Proof = "AQID",
+            Signature = "AQIDBAUG",
+        };
         var size = new FileInfo(new RegionFiles(_site.Layout).FileOf(backup)).Length;
         Assert.Equal(new WrittenBackup(_hsm.Name, size) { Position = position, HasKms = hasKms }, written with { KmsFault = null });
         Assert.Equal(fault, written.KmsFault?.Split('.')[0]);
