@@ -70,6 +70,10 @@ internal static class UnsealCommand
             }
         }
 
+        // An HSM also refuses if the service or another person has unsealed it meanwhile.
+        var after = await reader.ReadAsync(cancel);
+        var unsealed = after.Hsms.Where(hsm => hsm.State is not (HsmRunState.Sealed or HsmRunState.Starting or HsmRunState.Down or HsmRunState.Failed));
+        refused.RemoveAll(name => unsealed.Any(hsm => hsm.Hsm == name));
         if (refused.Count > 0)
         {
             throw new RefusalException($"{string.Join(", ", refused)} {(refused.Count == 1 ? "is" : "are")} still sealed; the lines above say why.");
@@ -90,7 +94,6 @@ internal static class UnsealCommand
             Screen.Line("No HSM is sealed.");
         }
 
-        var after = await reader.ReadAsync(cancel);
         StatusCommand.Show(after);
 
         // Each holder may run the command separately, and released scripts expect the exit code 0 then.

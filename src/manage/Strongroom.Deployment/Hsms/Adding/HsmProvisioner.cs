@@ -75,8 +75,9 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
                 progress.Note($"{hsm.Hsm} runs. After every start it waits for its {secret}, also now:");
             }
 
-            var isAccepted = await commands.ProvisionAsync(["unseal", "--state", layout.Hsm(hsm.Id)], takesPassphrase: true, cancel) == 0;
-            state = isAccepted ? RequireRunning(await StartProcessAsync(hsm, cancel)) : state;
+            // Only the HSM's state counts, because the HSM also refuses if the service has unsealed it meanwhile.
+            _ = await commands.ProvisionAsync(["unseal", "--state", layout.Hsm(hsm.Id)], takesPassphrase: true, cancel);
+            state = RequireRunning(await StartProcessAsync(hsm, cancel));
         }
 
         if (state == HsmRunState.Sealed)

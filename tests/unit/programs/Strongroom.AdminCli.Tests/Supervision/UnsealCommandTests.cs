@@ -47,6 +47,23 @@ public sealed class UnsealCommandTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData(HsmState.Blank, 0)]
+    [InlineData(HsmState.Initialized, 0)]
+    [InlineData(HsmState.Sealed, 1)]
+    [InlineData(HsmState.Failed, 1)]
+    public async Task Refusal_counts_only_when_nobody_else_has_unsealed_the_hsm(HsmState meanwhile, int code)
+    {
+        var hsm = AddSealed("passphrase");
+        _machine.OnCommand = () =>
+        {
+            hsm.Enter(meanwhile);
+            return false;
+        };
+
+        Assert.Equal(code, (await UnsealAsync("")).Code);
+    }
+
+    [Theory]
     [InlineData("", 0)]
     [InlineData("--require-unsealed", 1)]
     public async Task Hsm_that_waits_for_more_shares_fails_the_command_only_on_request(string options, int code)

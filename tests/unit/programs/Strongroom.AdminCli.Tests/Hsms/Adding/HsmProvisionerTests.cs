@@ -37,6 +37,20 @@ public sealed class HsmProvisionerTests : IAsyncDisposable
         Assert.False(File.Exists(mark));
     }
 
+    [Fact]
+    public async Task Start_continues_when_the_service_has_unsealed_the_hsm_first()
+    {
+        var hsm = _machine.Add("passphrase", HsmState.Sealed);
+        _machine.Source = SecretSource.File;
+        _machine.OnCommand = () =>
+        {
+            hsm.Enter(HsmState.Blank);
+            return false;
+        };
+
+        Assert.Equal(HsmRunState.Blank, await Provisioner().StartAsync(hsm.Deployed, "again", Cancel));
+    }
+
     [Theory]
     [InlineData("passphrase", SecretSource.None, false)]
     [InlineData("shares", SecretSource.Pipe, false)]
