@@ -91,8 +91,6 @@ in_starting_order() {
 run_suites() {
     local order name
     order=$(in_starting_order)
-    # Three of the long quick suites wait for two thirds of their time.
-    [ "$tiers" != quick ] || max_running=$((max_running + 1))
     while true; do
         for name in $order; do
             [ -n "${state_of[$name]:-}" ] || start_if_ready "$name"
