@@ -54,7 +54,10 @@ public sealed class CborProtocolTests(ServedApi api)
         await ExpectAsync(large, 400, "#RequestEntityTooLargeException");
         await ExpectAsync(denied, 400, "#AccessDeniedException");
         await ExpectAsync(get, 400, "#UnknownOperationException");
-        Assert.Contains(api.Calls.Read(), counter => counter.Name.Contains("\"DescribeBackups\",code=\"AccessDeniedException\"", StringComparison.Ordinal));
+
+        // The server counts a call after it has sent the answer.
+        const string Denied = "\"DescribeBackups\",code=\"AccessDeniedException\"";
+        await Waiting.UntilAsync(() => api.Calls.Read().Any(counter => counter.Name.Contains(Denied, StringComparison.Ordinal)));
 
         TestRequest Describe() => Request(Operations + "DescribeClusters", "a0");
     }
