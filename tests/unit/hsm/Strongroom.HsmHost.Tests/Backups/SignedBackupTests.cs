@@ -72,7 +72,7 @@ public sealed class SignedBackupTests
         await Task.WhenAll(cluster.Nodes.Select(node => cluster.StartAsync(node)));
     }
 
-    // Only the first HSM starts again, so no member can tell it of the later epoch.
+    // Only the first HSM starts again, so it learns of the later epoch only from the backup.
     private static async Task GoBackAsync(TestCluster cluster)
     {
         await Task.WhenAll(cluster.Nodes.Select(cluster.StopAsync));
