@@ -19,3 +19,10 @@ public enum HsmRunState
     Failed = (int)HsmState.Failed,
     Unaccepted = (int)HsmState.Unaccepted,
 }
+
+public static class HsmRunStates
+{
+    /// <summary>Whether the HSM runs and has opened its root of trust.</summary>
+    public static bool IsUnsealed(this HsmRunState state) =>
+        state is not (HsmRunState.Down or HsmRunState.Starting or HsmRunState.Sealed or HsmRunState.Failed);
+}

@@ -42,6 +42,8 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     /// <summary>Returns why the stored passphrase does not unseal an HSM. Null if nothing has failed. Thread-safe.</summary>
     public string? FindFault(string hsm) => _faults.GetValueOrDefault(hsm);
 
+    internal bool HasEndedAttempt(string hsm) => _results.ContainsKey(hsm);
+
     /// <summary>Runs until it is cancelled. Without systemd there is nothing to do.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -169,15 +171,22 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         var (exitCode, errors) = await ChildProcess.CaptureErrorsAsync(start, cancel);
         var cause = errors.Trim().ReplaceLineEndings(" ");
 
-        // An active HSM also refuses the right passphrase, because it is not sealed.
-        var hasFailed = IsFault(exitCode, hsm.State);
-        _results[hsm.Hsm] = (hasFailed ? exitCode : 0, cause);
+        // An HSM that is not sealed also refuses the right passphrase. A command may have unsealed it during this attempt.
+        var isUnsealedNow = exitCode != 0 && await IsUnsealedAsync(hsm.Hsm, cancel);
+        var hasFailed = IsFault(exitCode, isUnsealedNow ? HsmRunState.Active : hsm.State);
         if (hasFailed)
         {
             NotUnsealed(log, hsm.Hsm, cause);
         }
 
+        _results[hsm.Hsm] = (hasFailed ? exitCode : 0, cause);
         return !hasFailed;
+    }
+
+    private async Task<bool> IsUnsealedAsync(string name, CancellationToken cancel)
+    {
+        var status = await new StatusReader(layout).ReadHsmsAsync(cancel);
+        return status.Hsms.Any(hsm => hsm.Hsm == name && hsm.State.IsUnsealed());
     }
 
     [LoggerMessage(1020, LogLevel.Error, "{Hsm} was not unsealed with the passphrase of the service's credential: {Cause}")]

@@ -72,8 +72,7 @@ internal static class UnsealCommand
 
         // An HSM also refuses if the service or another person has unsealed it meanwhile.
         var after = await reader.ReadAsync(cancel);
-        var unsealed = after.Hsms.Where(hsm => hsm.State is not (HsmRunState.Sealed or HsmRunState.Starting or HsmRunState.Down or HsmRunState.Failed));
-        refused.RemoveAll(name => unsealed.Any(hsm => hsm.Hsm == name));
+        refused.RemoveAll(name => after.Hsms.Any(hsm => hsm.Hsm == name && hsm.State.IsUnsealed()));
         if (refused.Count > 0)
         {
             throw new RefusalException($"{string.Join(", ", refused)} {(refused.Count == 1 ? "is" : "are")} still sealed; the lines above say why.");

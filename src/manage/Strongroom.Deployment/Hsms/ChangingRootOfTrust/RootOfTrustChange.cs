@@ -122,7 +122,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         }
 
         var status = await new StatusReader(layout, time).ReadHsmAsync(hsm.Hsm, cancel);
-        if (status.State is HsmRunState.Down or HsmRunState.Failed or HsmRunState.Sealed or HsmRunState.Starting)
+        if (!status.State.IsUnsealed())
         {
             throw new RefusalException(
                 $"Nothing was changed, because {hsm.Hsm} is {status.State.ToText()}: {status.Cause}",

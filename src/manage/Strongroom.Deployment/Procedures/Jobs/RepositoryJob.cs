@@ -51,7 +51,11 @@ public static class RepositoryJob
             return;
         }
 
-        await (isRepeated ? Task.CompletedTask : run.RunAsync(JobNames.Repository, arguments, cancel));
+        if (!isRepeated)
+        {
+            await run.RunAsync(JobNames.Repository, arguments, cancel);
+        }
+
         run.Progress.Done($"every machine stores the backups of {region} in {repository.Store}, and has copied its earlier ones");
         await new ManualBackups(run.Layout).StoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
         if (former == shared)

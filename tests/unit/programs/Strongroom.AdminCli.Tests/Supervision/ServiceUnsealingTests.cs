@@ -121,6 +121,37 @@ public sealed class ServiceUnsealingTests
         }
     }
 
+    [Fact]
+    public async Task Service_logs_no_failure_if_a_command_unseals_the_hsm_during_its_attempt()
+    {
+        await using var machine = new AnsweringMachine();
+        using var programs = new ScriptedPrograms();
+        using var stop = new CancellationTokenSource();
+        var hsm = machine.Add("passphrase", HsmState.Sealed);
+        var done = machine.PathOf("done");
+        await programs.AddAsync("bash", $"until [ -e {done} ]; do /bin/sleep 0.02; done; echo not sealed >&2; exit 1");
+        await File.WriteAllTextAsync(machine.PathOf("passphrase"), "words\n", Cancel);
+        var log = new ConcurrentQueue<string>();
+        var environment = new Systemd(name => name == "CREDENTIALS_DIRECTORY" ? Path.GetDirectoryName(done) : null);
+        var service = new ServiceStart(machine.Layout, environment, new SiteLog("service", log));
+
+        var running = service.RunAsync(stop.Token);
+        try
+        {
+            await Waiting.UntilAsync(() => programs.Calls is not "");
+            hsm.Enter(HsmState.Blank);
+            await File.WriteAllTextAsync(done, "", Cancel);
+            await Waiting.UntilAsync(() => service.HasEndedAttempt(hsm.Name));
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await running.WaitAsync(Waiting.Limit, Cancel);
+        }
+
+        Assert.Empty(log);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(7)]
