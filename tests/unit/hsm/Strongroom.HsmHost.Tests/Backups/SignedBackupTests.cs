@@ -88,8 +88,12 @@ public sealed class SignedBackupTests
     private static async Task<byte[]> RotateAndSignAsync(TestCluster cluster, TestCluster.Node node)
     {
         await using var admin = await cluster.AdminAsync(node);
-        await admin.CallAsync<RotateClusterKeyRequest, RotateClusterKeyReply>(new(), Cancel);
         await using var control = node.Control();
+        var before = (await control.DescribeAsync(Cancel)).Epoch;
+        await admin.CallAsync<RotateClusterKeyRequest, RotateClusterKeyReply>(new(), Cancel);
+
+        // The commit that announces the new key still has the old epoch.
+        await node.Process!.WaitForAsync(node.State, description => description.Epoch > before);
         var file = $"{node.State}.backup";
         await control.BackupAsync(file, Cancel);
         return (await control.SignBackupAsync((await control.ProveBackupAsync(file, Cancel)).Proof, Cancel)).Proof.ToArray();
