@@ -1,11 +1,11 @@
 # Limits the time of each suite, and measures its processor time. Sourced by ./test.
 
-# A suite may take five times its usual time, and these seconds. The long forms have no usual time.
+# A suite may take three times its usual time, and these seconds. The long forms have no usual time.
 extra_seconds=600 extra_seconds_in_soak=14400
 declare -A timer_of
 
 limit_time() { # NAME PROCESS-GROUP
-    local limit=$((5 * seconds_of[$1] + extra_seconds))
+    local limit=$((3 * seconds_of[$1] + extra_seconds))
     [ -z "${STRONGROOM_SOAK:-}" ] || limit=$((limit + extra_seconds_in_soak))
     set -m
     (sleep "$limit" && echo "FAIL: $1 was ended after its time limit of $limit s" && kill -KILL -- "-$2") >>"$logs/$1.log" 2>&1 </dev/null 9>&- &

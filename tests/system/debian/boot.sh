@@ -54,10 +54,13 @@ exec "${own[@]}" --mount-proc bash -euc '
     }
     boot_id() { inside cat /proc/sys/kernel/random/boot_id 2>/dev/null; first; }
     reboot_it() {
-        local before
+        local before end=$((SECONDS + 360))
         before=$(boot_id)
         inside systemctl reboot
-        while [ "$(boot_id)" = "$before" ]; do sleep 0.25; done
+        while [ "$(boot_id)" = "$before" ]; do
+            [ $SECONDS -lt $end ] || { cat /mnt/console && return 1; }
+            sleep 0.25
+        done
         up
     }
     export -f first inside

@@ -6,7 +6,11 @@ check() {
     local what=$1
     shift
     echo "== $what"
-    if "$@"; then passed=$((passed + 1)); else failed=$((failed + 1)); echo "FAIL $what"; fi
+    if "$@"; then passed=$((passed + 1)) && return; fi
+    failed=$((failed + 1))
+    echo "FAIL $what"
+    # Later checks often fail only as a result. Waiting for each of them as long as usual could take an hour.
+    export STORY_PATIENCE=20
 }
 
 # commands PAGE HEADING N: the Nth block of commands below a heading of the manual

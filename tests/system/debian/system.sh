@@ -116,7 +116,9 @@ install_system() (
     [ -n "$mirror" ] || skip "apt is configured with no mirror of Debian"
     rm -rf "$system" && mkdir -p "$system"
     if [ "$1" != experimental ]; then
-        "${own[@]}" --mount-proc env -u TMPDIR debootstrap --variant=minbase --include="$included" "$1" "$system/root" "$mirror" 9>&-
+        # By default, wget waits 15 minutes for a stalled download before it tries again.
+        echo 'timeout = 60' >"$system/wgetrc"
+        "${own[@]}" --mount-proc env -u TMPDIR WGETRC="$system/wgetrc" debootstrap --variant=minbase --include="$included" "$1" "$system/root" "$mirror" 9>&-
     else
         install_system sid
         cp -a "$root/artifacts/sid/root" "$system/root"

@@ -188,7 +188,7 @@ machines() { # machines.md with the services m and n, whose etcd runs in their s
   "password_files": { "admin": "secret", "alice": "secret", "bob": "secret" }, "backups": "/mnt/offsite" }
 END_OF_FILE
     inside strongroom init "${first[@]}" --store etcd --machine m --answers /media/m/answers.json </dev/null | tee "$scratch/invited" || return
-    inside strongroom join 127.0.0.11 "${second[@]}" --machine n --zone b --address 127.0.0.12 --token "$(grep -o 'SR1-.*' "$scratch/invited" | tail -n 1)" \
+    inside timeout 600 strongroom join 127.0.0.11 "${second[@]}" --machine n --zone b --address 127.0.0.12 --token "$(grep -o 'SR1-.*' "$scratch/invited" | tail -n 1)" \
         <<<"$secret" >"$scratch/joined" 2>&1 &
     waiting=$!
     eventually grep -qE '\(code |error' "$scratch/joined" && code=$(grep -oP -m 1 '(?<=\(code )[0-9-]+' "$scratch/joined") &&
