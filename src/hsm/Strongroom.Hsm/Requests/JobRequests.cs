@@ -40,6 +40,9 @@ public sealed class JobRequests
         Cause? Refuse(ISealedView view) => view.Version(JobRules.MarkPrefix + name) is null || FindArguments() is null ? Unapproved : null;
     }
 
+    /// <summary>Whether the cluster's settings have a receiver of the audit logs at this address.</summary>
+    public bool HasReceiver(string address) => RetentionRules.HasReceiver(_state.Shared, address);
+
     /// <summary>Records that the holders of both sets of shares agree to replace the present set.</summary>
     public async ValueTask<Outcome> NoteHoldersAsync(string presentSet, string newSet, CancellationToken cancel) =>
         _rules.FindApproved(Files.JobNames.Shares) is null

@@ -55,6 +55,20 @@ internal static class RetentionRules
             read(After()) < read(Before()) ? $"{verb} {read(After())} {unit}" : null;
     }
 
+    /// <summary>Looks only at addresses, because renaming a receiver needs no approvals. A malformed record deletes no receiver.</summary>
+    public static bool HasReceiver(SharedRecordSet records, string address)
+    {
+        try
+        {
+            JsonNode? audit = SharedJson.ReadSetting(records.ByName.GetValueOrDefault(AuditRetention.Record));
+            return Receivers(audit).Any(receiver => (string?)receiver?["to"] == address);
+        }
+        catch (Exception failure) when (SharedJson.IsMalformed(failure))
+        {
+            return true;
+        }
+    }
+
     private static bool NeverExpires(JsonNode? backup) => (bool?)backup?["never_expires"] == true;
 
     private static string? DescribeAuditChange(JsonNode? before, JsonNode? after, bool namesReceivers)

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.AuditReceivers;
+using Strongroom.Files;
 using Strongroom.Hsm;
 using Strongroom.Metrics;
 
@@ -8,6 +9,8 @@ namespace Strongroom.HsmHost.AuditForwarding;
 /// <summary>All receivers of an HSM's audit log. A slow receiver does not delay the others.</summary>
 internal sealed class Receivers : IAsyncDisposable
 {
+    private static readonly TimeSpan LastEventsWithin = TimeSpan.FromSeconds(5);
+
     private readonly StateDirectory _state;
     private readonly string _folder;
     private readonly Module _module;
@@ -43,6 +46,21 @@ internal sealed class Receivers : IAsyncDisposable
         };
         _all = [.. _all, (forwarder, log)];
         forwarder.Start();
+    }
+
+    /// <summary>Stops sending to a receiver. If it works, it first gets the events up to now, which include its own deletion.</summary>
+    public async Task StopAsync(string name)
+    {
+        var (forwarder, log) = Array.Find(_all, receiver => receiver.Forwarder.Name == name);
+        var lastEvent = _module.Audit.LastEvent;
+        var timer = new PollTimer(LastEventsWithin);
+        while (log.Reached < lastEvent && forwarder.Failure is null && !timer.IsOver)
+        {
+            await timer.PauseAsync(CancellationToken.None);
+        }
+
+        _all = Array.FindAll(_all, receiver => receiver.Forwarder != forwarder);
+        await forwarder.DisposeAsync();
     }
 
     public IEnumerable<Counter> Read() => _all.SelectMany(receiver => MetricsOf(receiver.Forwarder, receiver.Log, _module.Audit.LastEvent));

@@ -32,6 +32,8 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     private readonly TrustInUse _trust;
     private readonly RunningHsm _running;
     private readonly HeadCounting _counting;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Task _followingReceivers;
     private MetricsListener? _metrics;
 
     public HsmLifecycle(StateDirectory state, ILoggerFactory loggers, TimeProvider clock)
@@ -63,7 +65,9 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         Trails = new TrailFunctions(_running);
         Forks = new ForkSteps(state, _running, _trust, _steps, clock);
         Restarts = new RestartSteps(state, _running, _trust, _steps);
-        Jobs = new JobSteps(state, _running, RootOfTrust, Creation, _steps);
+        var receivers = new ReceiverSteps(state, _running, _steps);
+        Jobs = new JobSteps(state, _running, RootOfTrust, Creation, receivers);
+        _followingReceivers = receivers.FollowDeletionsAsync(_stop.Token);
     }
 
     /// <summary>Lists the files that this process still runs, although an update has replaced them.</summary>
@@ -159,7 +163,10 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             return;
         }
 
+        await _stop.CancelAsync();
+        await _followingReceivers;
         await _steps.DisposeAsync();
+        _stop.Dispose();
 
         if (_running.Service is { } service)
         {

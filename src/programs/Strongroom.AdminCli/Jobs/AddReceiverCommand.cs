@@ -38,7 +38,7 @@ internal static class AddReceiverCommand
             ),
             CommandLineOptions.Command(
                 "delete",
-                "Delete a receiver on all machines. Each HSM stops sending to it at its next start.",
+                "Delete a receiver on all machines, without a restart.",
                 "strongroom audit receiver delete siem",
                 DeleteAsync,
                 [Name, .. JobCommands.Options]

@@ -55,7 +55,11 @@ public static class ReceiverJob
         var isStored = ReferenceEquals(WithReceiver(stored, arguments), stored);
         var isRepeated = isStored && run.IsDone(JobNames.Receiver, arguments);
         await ProbeAsync(receiver, cancel); // Admins should not be asked to approve a receiver that does not work.
-        await (isRepeated ? Task.CompletedTask : run.RunAsync(JobNames.Receiver, arguments, cancel));
+        if (!isRepeated)
+        {
+            await run.RunAsync(JobNames.Receiver, arguments, cancel);
+        }
+
         if (!HasReceiver(run.Records.Read(), arguments))
         {
             throw new RefusalException($"The receiver {name} was deleted or changed while its job was open.", "To add it again, repeat the command.");
@@ -70,9 +74,7 @@ public static class ReceiverJob
     {
         run.Records.Shared.Change(records => records.With(SharedValue.Kind, WithoutReceiver(records.Find(SharedValue.Kind, Setting), name)));
         new SharedSettings(run.Layout).UpdateHsms(run.Cluster.Cluster);
-        run.Progress.Done($"deleted the receiver {name}");
-        run.Progress.Line("Each HSM sends to it until its next start. Run on each machine, one after the other:");
-        run.Progress.Line(OwnCommand.Elsewhere(run.Layout.Root, "machine restart"));
+        run.Progress.Done($"deleted the receiver {name}. The HSMs stop sending to it within a minute");
     }
 
     internal static ProcedureStep[] Probe(JobTurn turn)

@@ -64,6 +64,20 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _world.DisposeAsync();
 
+    [Theory]
+    [InlineData("{'forward':[{'name':'siem','to':'a:1'}]}", true)]
+    [InlineData("{'forward':[{'name':'other','to':'b:1'},{'name':'renamed','to':'a:1'}]}", true)]
+    [InlineData("{'forward':7}", true)]
+    [InlineData("{'forward':[{'name':'siem','to':'b:1'}]}", false)]
+    [InlineData("{'keepDays':400}", false)]
+    [InlineData(null, false)]
+    public async Task Receiver_counts_as_deleted_only_when_its_address_is_gone(string? setting, bool hasReceiver)
+    {
+        Assert.Null(await SetAsync("hsm/audit", setting));
+
+        Assert.Equal(hasReceiver, _world.Module.Jobs.HasReceiver("a:1"));
+    }
+
     [Fact]
     public async Task No_change_needs_approvals_without_a_quorum()
     {

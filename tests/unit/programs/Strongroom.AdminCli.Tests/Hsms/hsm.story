@@ -265,7 +265,7 @@ $ strongroom audit receiver create siem --address $RECEIVER --ca receiver.crt --
 $ until grep -rq $FIRST received
 $ strongroom audit receiver delete siem $ADMINS
 ok deleted the receiver siem
-machine restart
+$ until grep -rq 'receiver siem deleted' received
 $ until strongroom audit receiver list --json
 ! siem
 $ strongroom audit receiver delete siem $ADMINS

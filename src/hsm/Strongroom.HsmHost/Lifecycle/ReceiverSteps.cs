@@ -1,0 +1,81 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Audit;
+using Strongroom.AuditReceivers;
+using Strongroom.Files;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>Adds and deletes receivers of the audit log while the HSM serves.</summary>
+internal sealed class ReceiverSteps(StateDirectory state, RunningHsm running, StepRunner steps)
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Starts to send to the receiver of a job. The machine has written it into hsm.json, so that the next start has it too.</summary>
+    public Task AddAsync(JsonNode approved, CancellationToken cancel) =>
+        steps.RunAsync(
+            async () =>
+            {
+                await StopDeletedAsync();
+                var written = state.ReadSettingsAgain();
+                var name = (string?)approved["name"];
+                var address = (string?)approved["to"];
+                var receiver = written.Audit.Forward.FirstOrDefault(candidate => candidate.Name == name && candidate.To == address)
+                    ?? throw new NotNowException("hsm.json lacks the receiver of the job");
+                var inUse = state.Hsm.Audit.Forward.FirstOrDefault(candidate => candidate.Name == receiver.Name);
+                if (inUse is null)
+                {
+                    await running.RecordAsync(AuditOperation.ChangeSetting, $"receiver {receiver.Name} added");
+                    state.Hsm.Audit.Forward = [.. state.Hsm.Audit.Forward, receiver];
+                    running.Service!.Receivers.Start(receiver);
+                }
+                else if ((inUse.To, inUse.Kind, inUse.Ca) != (receiver.To, receiver.Kind, receiver.Ca))
+                {
+                    throw new NotNowException($"this HSM still sends to another receiver named {receiver.Name}. Restart it first");
+                }
+
+                NoteIfInEffect(written);
+            },
+            cancel
+        );
+
+    /// <summary>Stops sending to each receiver that is deleted, until it is cancelled.</summary>
+    public Task FollowDeletionsAsync(CancellationToken stop) =>
+        Background.RepeatAsync(
+            CheckInterval,
+            TimeProvider.System,
+            cancel => ListUnlisted() is [] ? Task.CompletedTask : steps.RunAsync(StopDeletedAsync, cancel),
+            refusal => refusal is NotNowException or IdentityException,
+            _ => { }, // The next round tries again. Until then, status asks for a restart.
+            stop
+        );
+
+    private static string Format(HsmFile settings) => JsonSerializer.Serialize(settings, HsmJson.Default.HsmFile);
+
+    // Returns the receivers in use that the cluster's settings lack.
+    private ForwardSettings[] ListUnlisted() =>
+        running.Cluster is { } cluster ? [.. state.Hsm.Audit.Forward.Where(receiver => !cluster.Module.Jobs.HasReceiver(receiver.To))] : [];
+
+    // Both the cluster's settings and hsm.json must lack the receiver. The settings alone don't suffice, because nothing commits
+    // the receivers of an HSM that runs without a supervisor. The file alone doesn't suffice, because its edits need no approvals.
+    private async Task StopDeletedAsync()
+    {
+        var written = state.ReadSettingsAgain();
+        foreach (var receiver in ListUnlisted().Where(receiver => written.Audit.Forward.All(other => other.To != receiver.To)))
+        {
+            await running.RecordAsync(AuditOperation.ChangeSetting, $"receiver {receiver.Name} deleted");
+            state.Hsm.Audit.Forward = [.. state.Hsm.Audit.Forward.Where(other => other.Name != receiver.Name)];
+            NoteIfInEffect(written);
+            await running.Service!.Receivers.StopAsync(receiver.Name);
+        }
+    }
+
+    // If the HSM now runs with the settings of hsm.json, show that in the control socket's modification time.
+    private void NoteIfInEffect(HsmFile written)
+    {
+        if (Format(written with { Store = "" }) == Format(state.Hsm with { Store = "", RootOfTrust = written.RootOfTrust }))
+        {
+            File.SetLastWriteTimeUtc(state.ControlSocket, DateTime.UtcNow);
+        }
+    }
+}
