@@ -106,6 +106,20 @@ a suite can fail after it has passed|1|1 failed|touch artifacts/fail;
 a suite that has failed is not left out|1|1 failed|echo >>other.cs;
 END
 
+formats() { # PATHS: the format check gets exactly these
+    suites "one quick 1 - check_format() { echo \"\$*\" >artifacts/checked; }; check_format_of_changes src tools"
+    : >artifacts/checked && ends_with 0 "1 passed" && [ "$(<artifacts/checked)" = "$1" ]
+}
+commit() { git add --all && git -c user.name=test -c user.email=test@example.com commit --quiet --message test; }
+touch src/A/{Old,Gone}.cs .editorconfig && commit
+check "all files are formatted without an upstream branch" formats "src tools"
+git branch --quiet upstream && git branch --quiet --set-upstream-to upstream
+check "the upstream's files are not formatted again" formats ""
+echo >>src/A/Old.cs && rm src/A/Gone.cs && commit && touch src/New.cs
+check "committed and new files are formatted" formats "src/A/Old.cs src/New.cs"
+echo >>.editorconfig
+check "all files are formatted after a change of the rules" formats "src tools"
+
 suites "one system 1 root touch /usr/probe-$$ /etc/probe-$$ /var/probe-$$ /run/probe-$$ && ! /usr/sbin/policy-rc.d sshd start"
 check "system tests change only their layer, and can't start services" eval 'ends_with 0 "1 passed, 0 failed" system && ! compgen -G "/*/probe-$$"'
 

@@ -73,8 +73,20 @@ kms_api_behind_a_balancer() {
 }
 
 # The build of the system tier checks names and all other rules of style.
-check_format() {
-    sdk tool restore && sdk csharpier check --use-cache bench examples src tests tools
+check_format() { sdk tool restore && sdk csharpier check --use-cache "$@"; } # FILE-OR-FOLDER…
+
+# The files of the upstream branch have passed the check. Without such a branch, and after a change of the rules, all files are checked.
+check_format_of_changes() { # FOLDER…
+    local base files
+    base=$(git merge-base HEAD '@{upstream}' 2>/dev/null) && git diff --quiet "$base" -- .editorconfig .csharpierignore .config || {
+        check_format "$@"
+        return
+    }
+    mapfile -d '' files < <(
+        git diff -z --name-only --diff-filter=d "$base" -- "${@/%//*.cs}"
+        git ls-files -z --others --exclude-standard -- "${@/%//*.cs}"
+    )
+    [ ${#files[@]} -eq 0 ] || check_format "${files[@]}"
 }
 
 lint_scripts() {
