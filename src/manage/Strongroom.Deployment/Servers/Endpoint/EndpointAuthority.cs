@@ -138,8 +138,14 @@ internal sealed class EndpointAuthority(EndpointFiles files)
 
     private static string RenewIfDue(string text, DateTimeOffset now)
     {
+        using var certificate = X509Certificate2.CreateFromPem(text);
+        if (certificate.NotAfter >= now.AddYears(1))
+        {
+            return text;
+        }
+
         using var authority = X509Certificate2.CreateFromPem(text, text);
-        return authority.NotAfter < now.AddYears(1) ? RootRenewal.Extend(authority, now.AddYears(Years)).Trim() + "\n" + text[StartOfKey(text)..] : text;
+        return RootRenewal.Extend(authority, now.AddYears(Years)).Trim() + "\n" + text[StartOfKey(text)..];
     }
 
     private void Change(Func<string?, string> change) =>

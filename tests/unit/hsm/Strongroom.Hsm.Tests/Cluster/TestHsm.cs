@@ -76,7 +76,7 @@ internal sealed class TestHsm : IAsyncDisposable
             BootClock = BootClock,
             Passwords = PasswordCost.DevelopmentLogin,
             Notice = Notices.Enqueue,
-            Audit = _keepsLog ? new(new AuditOptions(LogFolder, ClusterName, HsmName), _signer) : null,
+            Audit = _keepsLog ? new(new AuditOptions(LogFolder, ClusterName, HsmName) { SegmentBytes = 4 << 20 }, _signer) : null,
             TokenKeys = TokenKeys,
             KeepClusterKeys = _ => !DiskIsFull,
             DrawEpochKey = (epoch, _) => new(epoch, HsmName, EndsTickets: false, new Dictionary<string, ReadOnlyMemory<byte>>()),

@@ -12,7 +12,7 @@ internal sealed class WrittenLog : IDisposable
     private const string Cluster = "cluster-abcdefghijk";
 
     private readonly TemporaryDirectory _folder = new();
-    private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
+    private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP256); // Much faster than the P-384 of real HSMs.
     private readonly byte[] _record = new byte[RecordLayout.MaxSize];
     private AuditDigest _chain;
     private uint _segment;

@@ -20,7 +20,7 @@ public abstract class WrittenTrail : IDisposable
 {
     protected const int Calls = 16;
 
-    private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
+    private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP256); // Much faster than the P-384 of real HSMs.
     private AuditHead? _head;
 
     protected WrittenTrail()
