@@ -49,9 +49,9 @@ internal sealed class Receivers : IAsyncDisposable
     }
 
     /// <summary>Stops sending to a receiver. If it works, it first gets the events up to now, which include its own deletion.</summary>
-    public async Task StopAsync(string name)
+    public async Task StopAsync(ForwardSettings settings)
     {
-        var (forwarder, log) = Array.Find(_all, receiver => receiver.Forwarder.Name == name);
+        var (forwarder, log) = Array.Find(_all, receiver => receiver.Forwarder.Name == settings.Name);
         var lastEvent = _module.Audit.LastEvent;
         var timer = new PollTimer(LastEventsWithin);
         while (log.Reached < lastEvent && forwarder.Failure is null && !timer.IsOver)
@@ -61,6 +61,9 @@ internal sealed class Receivers : IAsyncDisposable
 
         _all = Array.FindAll(_all, receiver => receiver.Forwarder != forwarder);
         await forwarder.DisposeAsync();
+
+        // A later receiver with this name must get the whole log.
+        File.Delete(ForwardPosition.FileOf(_state, settings));
     }
 
     public IEnumerable<Counter> Read() => _all.SelectMany(receiver => MetricsOf(receiver.Forwarder, receiver.Log, _module.Audit.LastEvent));

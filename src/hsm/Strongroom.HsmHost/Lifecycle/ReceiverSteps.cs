@@ -44,7 +44,7 @@ internal sealed class ReceiverSteps(StateDirectory state, RunningHsm running, St
         Background.RepeatAsync(
             CheckInterval,
             TimeProvider.System,
-            cancel => ListUnlisted() is [] ? Task.CompletedTask : steps.RunAsync(StopDeletedAsync, cancel),
+            cancel => state.Hsm.Audit.Forward.Any(MayStop) ? steps.RunAsync(StopDeletedAsync, cancel) : Task.CompletedTask,
             refusal => refusal is NotNowException or IdentityException,
             _ => { }, // The next round tries again. Until then, status asks for a restart.
             stop
@@ -52,30 +52,53 @@ internal sealed class ReceiverSteps(StateDirectory state, RunningHsm running, St
 
     private static string Format(HsmFile settings) => JsonSerializer.Serialize(settings, HsmJson.Default.HsmFile);
 
-    // Returns the receivers in use that the cluster's settings lack.
-    private ForwardSettings[] ListUnlisted() =>
-        running.Cluster is { } cluster ? [.. state.Hsm.Audit.Forward.Where(receiver => !cluster.Module.Jobs.HasReceiver(receiver.To))] : [];
+    // Deleting a receiver needs no approvals if another one has its address. So that one must work.
+    private bool MayStop(ForwardSettings receiver)
+    {
+        if (running is not { Cluster: { } cluster, Service: { } service })
+        {
+            return false;
+        }
 
-    // Both the cluster's settings and hsm.json must lack the receiver. The settings alone don't suffice, because nothing commits
-    // the receivers of an HSM that runs without a supervisor. The file alone doesn't suffice, because its edits need no approvals.
+        var sameAddress = state.Hsm.Audit.Forward.Where(other => other.To == receiver.To && other.Name != receiver.Name).Select(other => other.Name);
+        var working = service.Receivers.NamesOf(forwarder => forwarder.Failure is null);
+        return !cluster.Module.Jobs.HasReceiver(receiver.To) || sameAddress.Intersect(working).Any();
+    }
+
+    // Both the cluster's settings and hsm.json must agree. The settings alone don't suffice, because nothing commits the
+    // receivers of an HSM that runs without a supervisor. The file alone doesn't suffice, because its edits need no approvals.
     private async Task StopDeletedAsync()
     {
         var written = state.ReadSettingsAgain();
-        foreach (var receiver in ListUnlisted().Where(receiver => written.Audit.Forward.All(other => other.To != receiver.To)))
+        foreach (var receiver in state.Hsm.Audit.Forward)
         {
+            if (written.Audit.Forward.Any(other => other.Name == receiver.Name && other.To == receiver.To) || !MayStop(receiver))
+            {
+                continue;
+            }
+
             await running.RecordAsync(AuditOperation.ChangeSetting, $"receiver {receiver.Name} deleted");
             state.Hsm.Audit.Forward = [.. state.Hsm.Audit.Forward.Where(other => other.Name != receiver.Name)];
             NoteIfInEffect(written);
-            await running.Service!.Receivers.StopAsync(receiver.Name);
+            await running.Service!.Receivers.StopAsync(receiver);
         }
     }
 
     // If the HSM now runs with the settings of hsm.json, show that in the control socket's modification time.
     private void NoteIfInEffect(HsmFile written)
     {
-        if (Format(written with { Store = "" }) == Format(state.Hsm with { Store = "", RootOfTrust = written.RootOfTrust }))
+        if (Format(written with { Store = "" }) != Format(state.Hsm with { Store = "", RootOfTrust = written.RootOfTrust }))
+        {
+            return;
+        }
+
+        try
         {
             File.SetLastWriteTimeUtc(state.ControlSocket, DateTime.UtcNow);
+        }
+        catch (FileNotFoundException)
+        {
+            // The HSM is stopping.
         }
     }
 }

@@ -172,8 +172,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         var cause = errors.Trim().ReplaceLineEndings(" ");
 
         // An HSM that is not sealed also refuses the right passphrase. A command may have unsealed it during this attempt.
-        var isUnsealedNow = exitCode != 0 && await IsUnsealedAsync(hsm.Hsm, cancel);
-        var hasFailed = IsFault(exitCode, isUnsealedNow ? HsmRunState.Active : hsm.State);
+        var hasFailed = IsFault(exitCode, hsm.State) && (exitCode == WrongPassphrase || !await IsUnsealedAsync(hsm.Hsm, cancel));
         if (hasFailed)
         {
             NotUnsealed(log, hsm.Hsm, cause);

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from commands.clusters import USES_NEW_REPOSITORY, follow_machines, serves
-from commands.effects import Effect, changes, lacks, shows, succeeds
+from commands.effects import Effect, both, changes, lacks, shows, succeeds
 from commands.row import SETTINGS, Chain, Row, save
 from machines.admins import VAULT
 from machines.machine import Machine
@@ -72,6 +72,10 @@ def sends_events(scene: Scene, machine: Machine) -> bool:
     return RECEIVERS[str(scene.lab.folder)].has_events_of(machine.hsm)
 
 
+def has_stopped_sending(_: Scene, machine: Machine) -> bool:
+    return 'receiver="siem"' not in machine.run(f"curl -sf http://{machine.address}:9223/metrics")
+
+
 RENEWED = "hsms/*/owner-hardware.crt hsms/*/manufacturer-hardware.crt hsms/*/cluster.crt client/customerCA.crt endpoint/server.crt"
 
 UPGRADE = Job("upgrade", "upgrade </dev/null", patch, runs_installed_code)
@@ -114,15 +118,8 @@ ROUTINE = Chain(
     [
         UPGRADE.row("--cluster cluster-aaaaaaaaaaa"),
         RECEIVER.row("--address 10.0.0.1:1"),
-        Row("audit receiver delete siem --no-wait", lacks("audit receiver list", "siem"), "missing", needs_approval=True, within=SETTINGS),
-        Row(
-            "machine restart </dev/null",
-            changes("stat -c %y strongroom/hsms/*/control.sock strongroom/supervisor.sock"),
-            on="b",
-            seen_on="b",
-            # The deletion of the receiver needs a restart of every machine.
-            before=lambda scene: [scene.lab[name].run("strongroom machine restart </dev/null") for name in "ac"],
-        ),
+        Row("audit receiver delete siem --no-wait", both(lacks("audit receiver list", "siem"), has_stopped_sending), "missing", needs_approval=True, within=SETTINGS),
+        Row("machine restart </dev/null", changes("stat -c %y strongroom/hsms/*/control.sock strongroom/supervisor.sock"), on="b", seen_on="b"),
         # The first approval renews the CA's own certificate on the admin's computer.
         CERTIFICATES.row("--ceremony /media/none", keeps="media/vault/ca/customerCA.crt"),
         REPOSITORY.row("/proc/missing"),

@@ -263,6 +263,9 @@ $ strongroom audit receiver create siem --address $RECEIVER --ca receiver.crt --
 2> already has another receiver named siem.
 [exit 1]
 $ until grep -rq $FIRST received
+$ strongroom audit receiver create twin --address $RECEIVER --ca receiver.crt $ADMINS
+$ strongroom audit receiver delete twin $ADMINS
+$ until grep -rq 'receiver twin deleted' received
 $ strongroom audit receiver delete siem $ADMINS
 ok deleted the receiver siem
 $ until grep -rq 'receiver siem deleted' received
