@@ -7,7 +7,7 @@ import pytest
 
 from commands.clusters import lose_majority
 from machines.admins import ADMINS, PASSWORDS
-from machines.lab import BACK_UP, STATUS, Lab, page
+from machines.lab import BACK_UP, STATUS, Lab, at_once, page
 from machines.waiting import wait_for
 from probe.outcomes import Denied, Unavailable
 from probe.probe import assert_kept, probe, verdicts
@@ -20,6 +20,14 @@ RECOVER = f"{page('c', 'machine recover')} {PASSWORDS}"
 
 def connect_to(lab: Lab, name: str) -> None:
     lab.client.run(f"strongroom connect web.bundle --address {lab[name].address}")
+
+
+def power_on_without_repository(lab: Lab, names: str) -> None:
+    """Otherwise the survivor's backup would stop these machines first."""
+    for name in names:
+        lab[name].boot()
+        lab[name].run("mount -t tmpfs empty /media/offsite")
+    lab.power_on(names)
 
 
 def test_lost_machines_stop_when_they_learn_of_the_recovery(scene: Scene) -> None:
@@ -38,7 +46,8 @@ def test_lost_machines_stop_when_they_learn_of_the_recovery(scene: Scene) -> Non
 
     # The lost machines reach only a client that has logged in at the survivor.
     c.drop(f"ip saddr {lab['a'].address}", f"ip saddr {lab['b'].address}")
-    lab.start("ab")
+    power_on_without_repository(lab, "ab")
+    at_once(lab.unseal, "ab")
     lab["a"].wait_until_succeeds("strongroom ready")
     with closing(Application(lab, "C")) as program:
         program.log_in(promises.logins["web"])
@@ -54,7 +63,7 @@ def test_lost_machines_stop_when_they_learn_of_the_recovery(scene: Scene) -> Non
     # They reach the survivor.
     lab.cut_power("ab")
     c.drop()
-    lab.power_on("ab")
+    power_on_without_repository(lab, "ab")
     for name in "ab":
         lab[name].attempt("strongroom unseal", lab.shares)
         lab[name].wait_until_refuses(STATUS, "has seen a newer state")
