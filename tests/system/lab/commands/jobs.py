@@ -123,14 +123,14 @@ ROUTINE = Chain(
         # The first approval renews the CA's own certificate on the admin's computer.
         CERTIFICATES.row("--ceremony /media/none", keeps="media/vault/ca/customerCA.crt"),
         REPOSITORY.row("/proc/missing"),
-        Row("job cancel", lacks("status --json || :", "job-failed"), "--cluster cluster-aaaaaaaaaaa", on="c", before=lambda scene: fail_on_b(scene, "unwanted")),
+        Row("job cancel", lacks("status --json || :", "job-failed"), "--cluster cluster-aaaaaaaaaaa", on="c", before=lambda scene: fail_on_b(scene, "offsite-unwanted")),
         Row(
             "job resume",
-            shows("backup repository list", "/media/wanted"),
+            shows("backup repository list", "/media/offsite-wanted"),
             "--cluster cluster-aaaaaaaaaaa",
             on="c",
             makes_another=True,
-            before=lambda scene: fail_on_b(scene, "wanted"),
+            before=lambda scene: fail_on_b(scene, "offsite-wanted"),
         ),
         SHARES.row("/media/allow.json"),
     ],
