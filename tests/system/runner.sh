@@ -112,13 +112,13 @@ formats() { # PATHS: the format check gets exactly these
 }
 commit() { git add --all && git -c user.name=test -c user.email=test@example.com commit --quiet --message test; }
 touch src/A/{Old,Gone}.cs .editorconfig && commit
-check "all files are formatted without an upstream branch" formats "src tools"
+check "the format check reads all files without an upstream branch" formats "src tools"
 git branch --quiet upstream && git branch --quiet --set-upstream-to upstream
-check "the upstream's files are not formatted again" formats ""
+check "the format check skips the files of the upstream branch" formats ""
 echo >>src/A/Old.cs && rm src/A/Gone.cs && commit && touch src/New.cs
-check "committed and new files are formatted" formats "src/A/Old.cs src/New.cs"
+check "the format check reads changed and new files" formats "src/A/Old.cs src/New.cs"
 echo >>.editorconfig
-check "all files are formatted after a change of the rules" formats "src tools"
+check "the format check reads all files after a change of the rules" formats "src tools"
 
 suites "one system 1 root touch /usr/probe-$$ /etc/probe-$$ /var/probe-$$ /run/probe-$$ && ! /usr/sbin/policy-rc.d sshd start"
 check "system tests change only their layer, and can't start services" eval 'ends_with 0 "1 passed, 0 failed" system && ! compgen -G "/*/probe-$$"'

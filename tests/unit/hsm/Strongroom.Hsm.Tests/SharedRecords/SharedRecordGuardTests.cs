@@ -71,7 +71,7 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
     [InlineData("{'forward':[{'name':'siem','to':'b:1'}]}", false)]
     [InlineData("{'keepDays':400}", false)]
     [InlineData(null, false)]
-    public async Task Receiver_counts_as_deleted_only_when_its_address_is_gone(string? setting, bool hasReceiver)
+    public async Task Settings_have_a_receiver_until_its_address_is_gone(string? setting, bool hasReceiver)
     {
         Assert.Null(await SetAsync("hsm/audit", setting));
 
