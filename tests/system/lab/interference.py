@@ -113,8 +113,8 @@ def test_many_keys(scene: Scene, record_property: Record) -> None:
     search = "curl -fsS -b cookies 'http://127.0.0.1:2280/keys?text=nothing' | grep -c 'No key matches'"
     with closing(Caller(scene, "a")) as caller:
         caller.report_beside(record_property, "a backup of 20,000 keys", lambda: a.run(BACK_UP))
-        caller.report_beside(record_property, "searches in the trail of their creation", lambda: a.run("strongroom trail list --failures"))
-        caller.report_beside(record_property, "the console's searches in these keys", lambda: a.run(search))
+        caller.report_beside(record_property, "searches in a trail of 20,000 events", lambda: a.run("strongroom trail list --failures"))
+        caller.report_beside(record_property, "console searches among 20,000 keys", lambda: a.run(search))
 
 
 @pytest.mark.parametrize("seconds", [0.3, 2])
@@ -140,4 +140,4 @@ def test_loss(scene: Scene, record_property: Record) -> None:
     with closing(Caller(scene, "ab")) as caller:
         lose_packets(scene.lab, "c", 15)
         caller.measure(during(SETTLING))
-        caller.report(record_property, "15 % loss at the leader", during(SECONDS))
+        caller.report(record_property, "15 % packet loss at etcd's leader", during(SECONDS))

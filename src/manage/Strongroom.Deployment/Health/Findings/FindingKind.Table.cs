@@ -19,7 +19,7 @@ public sealed partial record FindingKind
         Fault(
             "address-changed",
             "The machine's address has changed.",
-            "Give it that address again, or run `strongroom machine set-address`.",
+            "Give the machine its previous address again, or run `strongroom machine set-address`.",
             stops: Calls.All
         );
     public static FindingKind DiskFull { get; } = Fault("disk-full", "A disk is full.", "Free some space. Strongroom then continues by itself.", "HsmDiskFull");
@@ -35,7 +35,7 @@ public sealed partial record FindingKind
     public static FindingKind ClockWrong { get; } =
         Fault("clock-wrong", "The machine's clock is wrong.", "Correct the wrong clock, for example with NTP.", stops: Calls.Aws | Calls.Xks);
     public static FindingKind DeletionsDelayed { get; } =
-        Note("deletions-delayed", "Deletions will happen later than their dates say.", "If the clock is wrong, correct it. Otherwise, there is nothing to do.");
+        Note("deletions-delayed", "Keys, backups and logs will be deleted later than scheduled.", "If the clock is wrong, correct it. Otherwise, there is nothing to do.");
     public static FindingKind NoSupervisor { get; } =
         Fault("no-supervisor", "No supervisor runs, so a failed HSM would stay down.", "Start the service, or run `strongroom up`.");
     public static FindingKind SupervisorSilent { get; } =
@@ -56,7 +56,7 @@ public sealed partial record FindingKind
     public static FindingKind ProgramMissing { get; } =
         Warning("program-missing", "The deployment points to programs that no longer exist.", "Run `strongroom up`.");
     public static FindingKind HostUnfit { get; } =
-        Fault("host-unfit", "An HSM could not start on this machine.", "Raise the limit for locked memory, or free the ports, as `strongroom doctor` says.");
+        Fault("host-unfit", "An HSM would fail to start on this machine.", "Raise the limit for locked memory, or free the ports, as `strongroom doctor` says.");
     public static FindingKind HostAdvice { get; } =
         Advice("host-advice", "The machine lacks a tool, a time service or a safer setting.", "Follow the printed advice.");
     public static FindingKind DevelopmentMode { get; } =
@@ -125,7 +125,7 @@ public sealed partial record FindingKind
             stops: Calls.Hsm
         );
     public static FindingKind HsmProbeFailed { get; } =
-        Fault("hsm-probe-failed", "A client could not use a key at an HSM.", "Check the firewall and the HSM's log.", stops: Calls.Hsm);
+        Fault("hsm-probe-failed", "An HSM failed a test call that uses a key.", "Check the firewall and the HSM's log.", stops: Calls.Hsm);
     public static FindingKind HsmNotProbed { get; } =
         Note(
             "hsm-not-probed",
@@ -214,7 +214,7 @@ public sealed partial record FindingKind
     public static FindingKind ServersDown { get; } =
         Fault(
             "servers-down",
-            "The process of the servers has ended.",
+            "The process that runs the API servers has ended.",
             "Find the cause with `strongroom logs`, and fix it. The supervisor keeps restarting the servers.",
             "ServersNotReached",
             stops: Calls.ToServers
@@ -266,7 +266,7 @@ public sealed partial record FindingKind
     public static FindingKind DatabaseKeyUnusable { get; } =
         Fault(
             "database-key-unusable",
-            "A database could not get its key if it restarted now.",
+            "A database would fail to get its key at its next start.",
             "Make the key usable again, or correct the policy. Until then, don't restart the database.",
             isShared: true
         );
@@ -341,7 +341,7 @@ public sealed partial record FindingKind
         Fault(
             "restored-elsewhere",
             "The cluster may have been restored on other machines.",
-            "Ask whether somebody restored it. If not, unseal these machines. If so, stop them while sealed: two copies of a cluster lose each other's writes."
+            "If nobody restored it, unseal these machines. Otherwise, stop them without unsealing, because two copies of a cluster lose each other's writes."
         );
     public static FindingKind StoreRefusesWrites { get; } =
         Fault(
@@ -364,13 +364,13 @@ public sealed partial record FindingKind
         Fault(
             "disk-slow",
             "The machine's disk is slow.",
-            "Find what loads the disk, or replace it. The machine then returns by itself. A restart does not help."
+            "Find what loads the disk, or replace it. The machine then accepts calls again. A restart does not help."
         );
     public static FindingKind LinkSlow { get; } =
         Fault(
             "link-slow",
             "The machine's network is slow, or loses packets.",
-            "Repair the machine's network. The machine then returns by itself. A restart does not help."
+            "Repair the machine's network. The machine then accepts calls again. A restart does not help."
         );
     public static FindingKind OneLinkSlow { get; } =
         Fault(
@@ -508,7 +508,7 @@ public sealed partial record FindingKind
     public static FindingKind KmsNotRestored { get; } =
         Fault(
             "kms-not-restored",
-            "The restored KMS is not in use yet.",
+            "The KMS from a restored backup is not being served yet.",
             "Run `strongroom restore --replace-endpoint`, or restore into another folder.",
             "BackupFailing"
         );
@@ -530,7 +530,7 @@ public sealed partial record FindingKind
             isShared: true
         );
     public static FindingKind BackupsNotExpiring { get; } =
-        Advice("backups-not-expiring", "Old backups don't expire, so they keep deleted keys.", "Delete them, as `strongroom doctor` says.");
+        Advice("backups-not-expiring", "Some old backups never expire, and may contain deleted keys.", "Delete them, as `strongroom doctor` says.");
     public static FindingKind FileNotBackedUp { get; } =
         Advice(
             "file-not-backed-up",
@@ -542,7 +542,7 @@ public sealed partial record FindingKind
     public static FindingKind ExternalKeyFailing { get; } =
         Fault(
             "external-key-failing",
-            "The external key would not unseal an HSM at its next start.",
+            "An HSM's external key would fail to unseal it at its next start.",
             "Remove the cause. If the key is lost, choose another one while the HSM is unsealed."
         );
     public static FindingKind StoredPassphraseFailing { get; } =
@@ -602,7 +602,7 @@ public sealed partial record FindingKind
             "The HSM finishes by itself when it can write to the store and all HSMs are upgraded."
         );
     public static FindingKind WeakRoot { get; } =
-        Warning("weak-root", "A root of trust protects less than it seems to.", "Run the command that `strongroom status` prints.");
+        Warning("weak-root", "An HSM has a weaker root of trust than the others, or an unsafe TPM.", "Run the command that `strongroom status` prints.");
     public static FindingKind RootInFile { get; } =
         Note("root-in-file", "An HSM's root of trust is a file.", "For production, choose another one: docs/operate/roots-of-trust.md");
     public static FindingKind SecretLeft { get; } =
@@ -625,12 +625,12 @@ public sealed partial record FindingKind
         Warning(
             "issuer-failing",
             "An OpenID Connect issuer's keys can't be fetched.",
-            "Check the issuer, and the provider's URL and CA. See docs/use/web-identity.md."
+            "Check that the issuer runs, and that IAM has its URL and CA. See docs/use/web-identity.md."
         );
     public static FindingKind PolicyChangeUndone { get; } =
         Warning(
             "policy-change-undone",
-            "The accepted older records lack a change of an IAM policy.",
+            "Going back to older KMS records undid a change of an IAM policy.",
             "Repeat the lost change. See docs/reference/clusters.md."
         );
     public static FindingKind OutdatedPolicy { get; } =

@@ -14,8 +14,8 @@ internal static class FunctionRights
 {
     private const string Reads = "it changes nothing";
     private const string OwnConnection = "it changes only the caller's own connection, login or sessions";
-    private const string KeysDecide = "the key's own quorum values decide, by the services KeyUsage and KeyManagement";
-    private const string NoAdminYet = "the HSM refuses it once it belongs to a cluster that has an admin";
+    private const string KeysDecide = "the key's own quorums for use and for management apply instead";
+    private const string NoAdminYet = "they work only until the HSM's cluster has its first admin";
 
     public static IReadOnlyList<Row> All { get; } =
     [
@@ -50,8 +50,8 @@ internal static class FunctionRights
             RenewTrustAnchor
         ),
         // Functions that need only one admin.
-        Alone(Permission.RequestCertificate, "nobody can use the key until a certificate is installed", RequestCertificate, RequestNextKey),
-        Alone(Permission.SetQuorumTimeouts, "a limit that is too short would prevent the approval of its own correction", SetQuorumTimeouts),
+        Alone(Permission.RequestCertificate, "they return only a signing request, and InstallCertificate needs the approvals", RequestCertificate, RequestNextKey),
+        Alone(Permission.SetQuorumTimeouts, "with too short a timeout, admins could never approve a longer one", SetQuorumTimeouts),
         Alone(
             Permission.GenerateAdminTokens,
             "a token permits nothing until others have signed it",
@@ -60,12 +60,12 @@ internal static class FunctionRights
             GenerateEnrolmentToken
         ),
         Alone(Permission.DeleteTokens, "it only withdraws approvals", DeleteQuorumTokens),
-        Alone(Permission.RegisterQuorumKey, "the user still counts as one approver", BeginQuorumRegistration, RegisterQuorumKey),
+        Alone(Permission.RegisterQuorumKey, "a new approval key does not give the user a second vote", BeginQuorumRegistration, RegisterQuorumKey),
         Alone(Permission.CheckTpm, Reads, GetTpmCertificate, OpenTpmChallenge),
         Alone(Permission.ReadAudit, Reads, ListAudit, ReadAudit, ListFormerHsms),
         Alone(null, "it checks the reader's ticket and the permission ReadAudit", PermitReading),
         Alone(Permission.ListKmsServers, Reads, ListKmsServers, ListTokenEpochs, ListKeyPartners, GetKmsRotation),
-        Alone(Permission.ListKmsServers, "the address is public, and partners are enrolled with approvals", MakeKeyAddress),
+        Alone(Permission.ListKmsServers, "it returns only public data, and adding a partner KMS needs approvals", MakeKeyAddress),
         Alone(Permission.ListTokens, Reads, ListQuorumTokens),
         Alone(Permission.ReadSettings, Reads, GetSettings),
         Alone(Permission.ReadMtlsEnforcement, Reads, GetMtlsEnforcement),
@@ -74,7 +74,7 @@ internal static class FunctionRights
         Alone(null, "it checks the approvers' signatures", ApproveQuorumToken, ApproveRequest, RejectRequest),
         Alone(null, "it checks the credentials of as many admins as the request needs", ApproveWithPasswords),
         Alone(null, "it permits nothing, and wrong passwords are counted or delayed", CheckAdmins),
-        Alone(null, "a chain of marks can only be extended", AnchorTrail, ListTrails, ListDepartures),
+        Alone(null, "callers can add checkpoints of a trail, but can't change earlier ones", AnchorTrail, ListTrails, ListDepartures),
         Alone(null, "a request permits nothing until admins have signed it", OpenRequest, ListRequests),
         Alone(null, "it stores nothing, and CreateAdmin needs the approvals", PrepareAdmin),
         Alone(null, "it returns a challenge, and ChangeMfa needs the approvals", BeginMfaRegistration),
@@ -98,7 +98,7 @@ internal static class FunctionRights
         Alone(Permission.DestroyObjects, KeysDecide, DestroyObject),
         Alone(Permission.ShareKeys, KeysDecide, ShareKey, UnshareKey),
         // KMS servers.
-        Alone(Permission.UseKeyTokens, "admins have approved the next identity, or the schedule", ReplaceKmsIdentity),
+        Alone(Permission.UseKeyTokens, "admins have approved the new identity key, or a rotation schedule", ReplaceKmsIdentity),
         Alone(
             Permission.UseKeyTokens,
             "admins have approved the server's enrolment",
@@ -128,8 +128,8 @@ internal static class FunctionRights
         Alone(null, OwnConnection, Hello, Attach, Echo, GetLostReply, Login, LoginForUse, BeginMfaLogin, LoginWithMfa, Logout, RenewTicket),
         Alone(null, OwnConnection, OpenSession, CloseSession, CloseAllSessions, GetSessionInfo, Cancel),
         Alone(null, "it needs the one-time code, and the cluster has no admin yet", Activate),
-        Alone(null, "only a cluster in development mode has it", InitToken, ResetCluster),
-        Alone(null, "it needs the signature of a member", CompareHeads),
+        Alone(null, "they work only in development mode", InitToken, ResetCluster),
+        Alone(null, "only another HSM of the cluster can sign this call", CompareHeads),
         Alone(Permission.SeeObjects, Reads, FindObjects, SearchKeys, GetAttributes, PrefetchAttributes, GetObjectSize),
         Alone(Permission.DrawRandom, Reads, GenerateRandom),
         Alone(Permission.SeedRandom, "a seed only adds to the entropy", SeedRandom),
@@ -165,15 +165,15 @@ internal static class FunctionRights
             SignBackup,
             CountNewKeys
         ),
-        Alone(null, "the HSM authenticates each proof", CompareBackups),
-        Alone(null, "the content decides whether it needs approvals: see SharedRecordGuardTests", WriteSharedRecord),
+        Alone(null, "the HSM ignores backups that it can't authenticate", CompareBackups),
+        Alone(null, "only some shared settings need approvals, such as shorter retention periods", WriteSharedRecord),
         Alone(null, NoAdminYet, InstallIdentity, CreateCluster, Initialize, LetHsmsJoin, RequestMembership, Join),
         Alone(null, "it needs the passphrase or the shares", Unseal, GiveShare, SetRootOfTrust, SetExternalRoot),
         Alone(null, "only the HSM's root of trust opens the backup", Backup, BackupWithKms, BackupCopy),
         Alone(null, "the restored store is served only after AcceptStore", Restore, RestoreWithKms, SkipEpochs),
-        Alone(null, "it needs the keys of the HSM's own roots, and gives no new right", RenewIdentity),
-        Alone(null, "the key goes only to a program that only root can change: see HandOverTests", Restart),
-        Alone(null, "admins have approved the job's record: see JobRulesTests", RunJob),
+        Alone(null, "the HSM's own identity CAs must sign, and the HSM gets no new right", RenewIdentity),
+        Alone(null, "the HSM passes its root key to the new process only if nobody but root can change that program", Restart),
+        Alone(null, "admins have already approved the job", RunJob),
         Alone(null, "the administrator of the host can also delete the HSM's files", Erase, Zeroize),
     ];
 
