@@ -364,13 +364,13 @@ public sealed partial record FindingKind
         Fault(
             "disk-slow",
             "The machine's disk is slow.",
-            "Find what loads the disk, or replace it. The machine then accepts calls again. A restart does not help."
+            "Find what loads the disk, or replace it. The machine then recovers by itself. A restart does not help."
         );
     public static FindingKind LinkSlow { get; } =
         Fault(
             "link-slow",
             "The machine's network is slow, or loses packets.",
-            "Repair the machine's network. The machine then accepts calls again. A restart does not help."
+            "Repair the machine's network. The machine then recovers by itself. A restart does not help."
         );
     public static FindingKind OneLinkSlow { get; } =
         Fault(
@@ -530,7 +530,7 @@ public sealed partial record FindingKind
             isShared: true
         );
     public static FindingKind BackupsNotExpiring { get; } =
-        Advice("backups-not-expiring", "Some old backups never expire, and may contain deleted keys.", "Delete them, as `strongroom doctor` says.");
+        Advice("backups-not-expiring", "Some old backups have not expired, and may contain deleted keys.", "Delete them, as `strongroom doctor` says.");
     public static FindingKind FileNotBackedUp { get; } =
         Advice(
             "file-not-backed-up",
@@ -602,7 +602,7 @@ public sealed partial record FindingKind
             "The HSM finishes by itself when it can write to the store and all HSMs are upgraded."
         );
     public static FindingKind WeakRoot { get; } =
-        Warning("weak-root", "An HSM has a weaker root of trust than the others, or an unsafe TPM.", "Run the command that `strongroom status` prints.");
+        Warning("weak-root", "An HSM's root of trust is weaker than the others, or is set up unsafely.", "Run the command that `strongroom status` prints.");
     public static FindingKind RootInFile { get; } =
         Note("root-in-file", "An HSM's root of trust is a file.", "For production, choose another one: docs/operate/roots-of-trust.md");
     public static FindingKind SecretLeft { get; } =

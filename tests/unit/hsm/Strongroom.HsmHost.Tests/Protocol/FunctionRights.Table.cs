@@ -172,7 +172,7 @@ internal static class FunctionRights
         Alone(null, "only the HSM's root of trust opens the backup", Backup, BackupWithKms, BackupCopy),
         Alone(null, "the restored store is served only after AcceptStore", Restore, RestoreWithKms, SkipEpochs),
         Alone(null, "the HSM's own identity CAs must sign, and the HSM gets no new right", RenewIdentity),
-        Alone(null, "the HSM passes its root key to the new process only if nobody but root can change that program", Restart),
+        Alone(null, "the HSM passes its root key to the installed program only if nobody but root can change that program", Restart),
         Alone(null, "admins have already approved the job", RunJob),
         Alone(null, "the administrator of the host can also delete the HSM's files", Erase, Zeroize),
     ];
