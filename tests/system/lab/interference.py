@@ -125,7 +125,7 @@ def test_slow_disk(scene: Scene, record_property: Record, role: str, seconds: fl
     with closing(Caller(scene, "ab")) as caller, creating_keys(scene, "ab"):
         disk.sync_takes(seconds)
         caller.measure(during(SETTLING))
-        caller.report(record_property, f"the {role}'s disk needs {seconds} s", during(SECONDS))
+        caller.report(record_property, f"fsync at etcd's {role} takes {seconds} s", during(SECONDS))
 
 
 @pytest.mark.parametrize("milliseconds", [20, 80])

@@ -347,7 +347,7 @@ public sealed partial record FindingKind
         Fault(
             "store-refuses-writes",
             "The store refuses writes.",
-            "Wait a minute: a machine replaces its own damaged member of etcd. If the fault remains, see \"Limits\" in docs/operate/machines.md.",
+            "Wait for one minute, because a damaged etcd member is replaced automatically. If the fault remains, see \"Limits\" in docs/operate/machines.md.",
             isShared: true
         );
     public static FindingKind MachineUnreachable { get; } =

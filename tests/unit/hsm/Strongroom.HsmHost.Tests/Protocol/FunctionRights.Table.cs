@@ -169,7 +169,7 @@ internal static class FunctionRights
         Alone(null, "only some shared settings need approvals, such as shorter retention periods", WriteSharedRecord),
         Alone(null, NoAdminYet, InstallIdentity, CreateCluster, Initialize, LetHsmsJoin, RequestMembership, Join),
         Alone(null, "it needs the passphrase or the shares", Unseal, GiveShare, SetRootOfTrust, SetExternalRoot),
-        Alone(null, "only the HSM's root of trust opens the backup", Backup, BackupWithKms, BackupCopy),
+        Alone(null, "nobody can decrypt the backup without the HSM's root of trust", Backup, BackupWithKms, BackupCopy),
         Alone(null, "the restored store is served only after AcceptStore", Restore, RestoreWithKms, SkipEpochs),
         Alone(null, "the HSM's own identity CAs must sign, and the HSM gets no new right", RenewIdentity),
         Alone(null, "the HSM passes its root key to the installed program only if nobody but root can change that program", Restart),
