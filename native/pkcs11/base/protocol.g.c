@@ -4869,6 +4869,27 @@ bool sr_read_delete_quorum_tokens(sr_reader *r, sr_arena *a, sr_delete_quorum_to
     return true;
 }
 
+bool sr_write_delete_quorum_token(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_delete_quorum_token_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 5u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_DELETE_QUORUM_TOKEN);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_bytes(w, r->approval_data.data, r->approval_data.size);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_delete_quorum_token(sr_reader *r, sr_arena *a, sr_delete_quorum_token_reply *out)
+{
+    (void)r;
+    (void)out;
+    (void)a;
+    return true;
+}
+
 bool sr_write_get_quorum_settings(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_quorum_settings_request *r)
 {
     size_t mark = sr_frame_begin(w);

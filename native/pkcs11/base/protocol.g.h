@@ -246,6 +246,7 @@
 #define SR_FUNCTION_APPROVE_QUORUM_TOKEN 104u
 #define SR_FUNCTION_LIST_QUORUM_TOKENS 105u
 #define SR_FUNCTION_DELETE_QUORUM_TOKENS 106u
+#define SR_FUNCTION_DELETE_QUORUM_TOKEN 125u
 #define SR_FUNCTION_GET_QUORUM_SETTINGS 107u
 #define SR_FUNCTION_SET_QUORUM_VALUE 108u
 #define SR_FUNCTION_SET_QUORUM_TIMEOUTS 109u
@@ -397,6 +398,7 @@
 #define SR_RETRY_OF_approve_quorum_token SR_RETRY_ALWAYS
 #define SR_RETRY_OF_list_quorum_tokens SR_RETRY_ALWAYS
 #define SR_RETRY_OF_delete_quorum_tokens SR_RETRY_ALWAYS
+#define SR_RETRY_OF_delete_quorum_token SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_quorum_settings SR_RETRY_ALWAYS
 #define SR_RETRY_OF_set_quorum_value SR_RETRY_UNSENT
 #define SR_RETRY_OF_set_quorum_timeouts SR_RETRY_ALWAYS
@@ -2664,6 +2666,18 @@ typedef struct sr_delete_quorum_tokens_reply {
 } sr_delete_quorum_tokens_reply;
 bool sr_write_delete_quorum_tokens(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_delete_quorum_tokens_request *r);
 bool sr_read_delete_quorum_tokens(sr_reader *r, sr_arena *a, sr_delete_quorum_tokens_reply *out);
+
+/* Deletes one of the admin's own tokens, if it exists. Since 0.11.0. */
+typedef struct sr_delete_quorum_token_request {
+    sr_bytes approval_data; /* of the token */
+} sr_delete_quorum_token_request;
+
+/* Answers DeleteQuorumToken. */
+typedef struct sr_delete_quorum_token_reply {
+    char unused; /* no fields */
+} sr_delete_quorum_token_reply;
+bool sr_write_delete_quorum_token(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_delete_quorum_token_request *r);
+bool sr_read_delete_quorum_token(sr_reader *r, sr_arena *a, sr_delete_quorum_token_reply *out);
 
 /* Returns how many approvals operations need. No login needed. */
 typedef struct sr_get_quorum_settings_request {

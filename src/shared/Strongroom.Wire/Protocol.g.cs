@@ -280,6 +280,7 @@ public enum Function : ulong
     ApproveQuorumToken = 104,
     ListQuorumTokens = 105,
     DeleteQuorumTokens = 106,
+    DeleteQuorumToken = 125,
     GetQuorumSettings = 107,
     SetQuorumValue = 108,
     SetQuorumTimeouts = 109,
@@ -7893,6 +7894,45 @@ public readonly record struct DeleteQuorumTokensReply() : IWireFields<DeleteQuor
     public static DeleteQuorumTokensReply Read(CborReader reader)
     {
         return new DeleteQuorumTokensReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Deletes one of the admin's own tokens, if it exists. Since 0.11.0.</summary>
+/// <param name="ApprovalData">of the token</param>
+public readonly record struct DeleteQuorumTokenRequest(ReadOnlyMemory<byte> ApprovalData) : IWireRequest<DeleteQuorumTokenRequest, DeleteQuorumTokenReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<DeleteQuorumTokenRequest>.Count => FieldCount;
+
+    static Function IWireRequest<DeleteQuorumTokenRequest, DeleteQuorumTokenReply>.Function => Function.DeleteQuorumToken;
+
+    public static DeleteQuorumTokenRequest Read(CborReader reader)
+    {
+        var @approvalData = Fields.Bytes(reader, 245, "DeleteQuorumTokenRequest.ApprovalData");
+        return new DeleteQuorumTokenRequest(@approvalData);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, ApprovalData);
+    }
+}
+
+/// <summary>Answers DeleteQuorumToken.</summary>
+public readonly record struct DeleteQuorumTokenReply() : IWireFields<DeleteQuorumTokenReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<DeleteQuorumTokenReply>.Count => FieldCount;
+
+    public static DeleteQuorumTokenReply Read(CborReader reader)
+    {
+        return new DeleteQuorumTokenReply();
     }
 
     public void Write(CborWriter writer)

@@ -157,14 +157,15 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
     }
 
     /// <param name="user">The user whose tokens to delete; null for all users.</param>
-    public void Delete(UserId? user)
+    /// <param name="only">The hash of the approval data of the only token to delete; null for all tokens.</param>
+    public void Delete(UserId? user, Sha256Name? only = null)
     {
         lock (_lock)
         {
             _deletions++;
             foreach ((Sha256Name name, QuorumToken token) in _tokens)
             {
-                if (user is null || token.Login.User == user)
+                if ((user is null || token.Login.User == user) && (only is null || name == only))
                 {
                     _tokens.Remove(name);
                 }

@@ -156,6 +156,21 @@ public sealed class QuorumRequests
         return permitted;
     }
 
+    /// <summary>Deletes one of the admin's own tokens, if it exists.</summary>
+    public Outcome DeleteToken(CallingInstance caller, ReadOnlyMemory<byte> approvalData)
+    {
+        AuditSubject who = caller.Subject;
+        Login? login = _logins.Current(caller);
+        Outcome permitted = Permissions.Check(login, Permission.DeleteTokens);
+        if (permitted.IsOk)
+        {
+            _tokens.Delete(login!.User, Sha256Name.Of(approvalData.Span));
+        }
+
+        _journal.Management(caller, Events.DeleteToken.Of(who, permitted.Rv, "one"));
+        return permitted;
+    }
+
     /// <summary>Sets how many approvals a service of the admins needs. With 1, one admin acts alone.</summary>
     public async ValueTask<Outcome> SetValueAsync(CallingInstance caller, QuorumService service, int value, CancellationToken cancel)
     {

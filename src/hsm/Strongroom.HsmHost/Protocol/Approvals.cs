@@ -73,6 +73,9 @@ internal static class Approvals
     public static Outcome<DeleteQuorumTokensReply> Delete(Exchange exchange, DeleteQuorumTokensRequest request) =>
         exchange.Module.Quorum.DeleteTokens(exchange.Caller, request.All).With(new DeleteQuorumTokensReply());
 
+    public static Outcome<DeleteQuorumTokenReply> DeleteOne(Exchange exchange, DeleteQuorumTokenRequest request) =>
+        exchange.Module.Quorum.DeleteToken(exchange.Caller, request.ApprovalData).With(new DeleteQuorumTokenReply());
+
     public static Outcome<GetQuorumSettingsReply> GetSettings(Exchange exchange, GetQuorumSettingsRequest request)
     {
         _ = exchange.Caller; // Throws before Attach.

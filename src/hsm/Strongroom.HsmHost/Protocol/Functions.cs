@@ -113,6 +113,7 @@ internal static class Functions
         Deferred<RejectRequestRequest, RejectRequestReply>(PendingRequests.RejectAsync),
         Immediate<ListQuorumTokensRequest, ListQuorumTokensReply>(Approvals.List),
         Immediate<DeleteQuorumTokensRequest, DeleteQuorumTokensReply>(Approvals.Delete),
+        Immediate<DeleteQuorumTokenRequest, DeleteQuorumTokenReply>(Approvals.DeleteOne),
         Listing<GetQuorumSettingsRequest, GetQuorumSettingsReply>(Approvals.GetSettings),
         Deferred<SetQuorumValueRequest, SetQuorumValueReply>(Approvals.SetValueAsync),
         Deferred<SetQuorumTimeoutsRequest, SetQuorumTimeoutsReply>(Approvals.SetTimeoutsAsync),

@@ -3,6 +3,7 @@ using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Files;
+using Strongroom.Pkcs11;
 using Strongroom.WebConsole.Logins;
 using Strongroom.Wire;
 
@@ -156,8 +157,8 @@ internal static class ApprovalsTab
         return QuorumTokenFile.Bytes(ofUser, "signature", "The file");
     }
 
-    // An admin's token blocks the next request for the same service. The HSM can only delete all tokens of an admin, so their other changes end too.
-    // A crypto user can't delete tokens, but can have any number. Returns a sentence for each other change that has ended.
+    // An admin's token blocks the next request for the same service. A crypto user can't delete tokens, but can have
+    // any number. Returns a sentence for each other change that has ended.
     private static async Task<string> EndTokenAsync(Visit visit, WaitingChanges.Entry ended)
     {
         if (ended.Login.Role != Role.Admin)
@@ -165,7 +166,24 @@ internal static class ApprovalsTab
             return "";
         }
 
-        var others = Array.FindAll(OthersOfAdmin(visit, ended), visit.Site.Waiting.Take);
+        try
+        {
+            var request = new DeleteQuorumTokenRequest(ended.ApprovalData);
+            await ended.Login.Client.CallAsync<DeleteQuorumTokenRequest, DeleteQuorumTokenReply>(request);
+            return "";
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
+        {
+            return await EndAllTokensAsync(visit, ended);
+        }
+    }
+
+    // An HSM before release 0.11 can only delete all tokens of an admin, so that admin's other changes end too.
+    private static async Task<string> EndAllTokensAsync(Visit visit, WaitingChanges.Entry ended)
+    {
+        var ofAdmins = visit.Site.Waiting.Of(ended.Cluster).Where(other => other.Login.Role == Role.Admin);
+        var ofRequester = ofAdmins.Where(other => other.Login.User == ended.Login.User).ToArray();
+        var others = Array.FindAll(ofRequester, visit.Site.Waiting.Take);
         Array.ForEach(others, other => CryptographicOperations.ZeroMemory(other.Change.Secret));
         foreach (var login in others.Prepend(ended).Select(entry => entry.Login).Distinct())
         {
@@ -173,13 +191,6 @@ internal static class ApprovalsTab
         }
 
         return string.Concat(others.Select(other => $" The request to {other.Change.Text} has ended too."));
-    }
-
-    // Returns the requester's other waiting changes if the requester is an admin, and otherwise none.
-    private static WaitingChanges.Entry[] OthersOfAdmin(Visit visit, WaitingChanges.Entry entry)
-    {
-        var ofAdmin = visit.Site.Waiting.Of(entry.Cluster).Where(other => other.Login.Role == Role.Admin && other.Login.User == entry.Login.User);
-        return entry.Login.Role == Role.Admin ? [.. ofAdmin.Where(other => other != entry)] : [];
     }
 
     private static async Task RunAsync(ClusterChange change)
@@ -213,7 +224,6 @@ internal static class ApprovalsTab
                     ("Approvals", Below($"{entry.Approvals.Count} of {(long)entry.Change.Needed}", string.Join(", ", entry.Approvals.Keys))),
                     ("Expires", Time(entry.Expires))
                 ),
-                When(login == entry.Login && OthersOfAdmin(visit, entry) is [_, ..], Hint("If you withdraw this change, your other waiting changes end too.")),
                 Hint("To approve, download the token file, sign it on your machine, and upload it. The command shows what your signature allows."),
                 Actions(LinkButton(cluster.Change("token", "", entry.Id), "Download approval.token")),
                 Code($"strongroom approve approval.token --as {ShellWord.Quote(login.User)} --key KEY_FILE"),

@@ -70,6 +70,30 @@ public sealed partial class QuorumTests
     }
 
     [Fact]
+    public async Task Deleted_token_is_unusable_and_the_other_tokens_stay()
+    {
+        await using QuorumWorld world = await QuorumWorld.StartAsync();
+        await world.TurnOnAsync();
+        var (quorum, admin) = (world.Module.Quorum, world.Admin.Caller);
+        ReadOnlyMemory<byte> token = world.Token(world.Admin, QuorumService.User, ObjectHandle.None);
+        ReadOnlyMemory<byte> ofBob = world.Token(world.Bob, QuorumService.KeyUsage, world.Key);
+        world.Token(world.Admin, QuorumService.Quorum, ObjectHandle.None);
+        ApprovalSignature[] signatures = [world.Signature("admin", token), world.Signature("admin2", token)];
+        Assert.Equal(Outcome.Ok, quorum.ApproveToken(admin, token, signatures));
+
+        Assert.Equal(Outcome.Ok, quorum.DeleteToken(admin, token));
+        Assert.Equal(Outcome.Ok, quorum.DeleteToken(admin, token));
+        Assert.Equal(Outcome.Ok, quorum.DeleteToken(admin, ofBob));
+
+        var left = quorum.ListTokens(admin).Value.Select(listed => listed.Service).Order();
+        Assert.Equal([QuorumService.Quorum, QuorumService.KeyUsage], left);
+        Assert.False(quorum.ApproveToken(admin, token, signatures).IsOk);
+        byte[] password = TestHsm.Bytes("password-1");
+        var created = await world.Module.Users.CreateAsync(admin, "eve", Role.CryptoUser, password, TestHsm.Cancel);
+        QuorumWorld.AssertNeedsApprovals(created.Cause);
+    }
+
+    [Fact]
     public async Task Admins_can_set_how_long_tokens_are_valid()
     {
         await using QuorumWorld world = await QuorumWorld.StartAsync();

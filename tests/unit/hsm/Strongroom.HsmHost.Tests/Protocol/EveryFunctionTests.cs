@@ -206,6 +206,9 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
         ),
         (Function.ListQuorumTokens, In, Ok, Ok, (hsm, _, _) => AskAsync<ListQuorumTokensRequest, ListQuorumTokensReply>(hsm, new())),
         (Function.DeleteQuorumTokens, In, Ok, In, (hsm, _, _) => AskAsync<DeleteQuorumTokensRequest, DeleteQuorumTokensReply>(hsm, new(false))),
+        (Function.DeleteQuorumToken, In, Ok, In, (hsm, _, _) =>
+            AskAsync<DeleteQuorumTokenRequest, DeleteQuorumTokenReply>(hsm, new("data of an unknown token"u8.ToArray()))
+        ),
         (Function.SetQuorumValue, In, Ok, In, (hsm, _, _) => AskAsync<SetQuorumValueRequest, SetQuorumValueReply>(hsm, new((ulong)QuorumService.User, 1))),
         (Function.SetQuorumTimeouts, In, Ok, In, (hsm, _, _) => AskAsync<SetQuorumTimeoutsRequest, SetQuorumTimeoutsReply>(hsm, new(600, 600))),
         (Function.BeginMfaRegistration, In, Bad, In, (hsm, _, _) =>

@@ -59,7 +59,7 @@ internal static class FunctionRights
             GenerateOperationToken,
             GenerateEnrolmentToken
         ),
-        Alone(Permission.DeleteTokens, "it only withdraws approvals", DeleteQuorumTokens),
+        Alone(Permission.DeleteTokens, "it only withdraws approvals", DeleteQuorumTokens, DeleteQuorumToken),
         Alone(Permission.RegisterQuorumKey, "a new approval key does not give the user a second vote", BeginQuorumRegistration, RegisterQuorumKey),
         Alone(Permission.CheckTpm, Reads, GetTpmCertificate, OpenTpmChallenge),
         Alone(Permission.ReadAudit, Reads, ListAudit, ReadAudit, ListFormerHsms),
@@ -193,7 +193,7 @@ internal static class FunctionRights
         Logged(AuditOperation.RegisterApprovalKey, RegisterQuorumKey, CreateAdmin),
         Logged(AuditOperation.SetQuorum, SetQuorumValue),
         Logged(AuditOperation.ApproveToken, ApproveQuorumToken),
-        Logged(AuditOperation.DeleteToken, DeleteQuorumTokens),
+        Logged(AuditOperation.DeleteToken, DeleteQuorumTokens, DeleteQuorumToken),
         Logged(AuditOperation.GetToken, GenerateQuorumToken, GenerateOperationToken, GenerateEnrolmentToken),
         Logged(AuditOperation.ChangeMfa, ChangeMfa),
         Logged(AuditOperation.CreateObject, CreateObject),

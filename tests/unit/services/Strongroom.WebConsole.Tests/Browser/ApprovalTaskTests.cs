@@ -36,9 +36,11 @@ public sealed class ApprovalTaskTests(ServedConsole console) : IDisposable
             await rita.FillAsync(("Approvals", "2"));
             await rita.SubmitAsync("Change quorum");
             await RequestAsync(rita, "reprots");
-            await rita.SeeAsync("your other waiting changes end too");
             await rita.SubmitAsync("Withdraw", "reprots");
-            await rita.SeeAsync("The request to require 2 approvals for changes of the cluster has ended too");
+            await rita.SeeAsync("The change was withdrawn");
+            Assert.Equal((ulong)QuorumService.Quorum, Assert.Single(await admin.ListQuorumTokensAsync(Cancel)).Service);
+            await rita.SubmitAsync("Withdraw", "2 approvals for changes of the cluster");
+            await rita.SeeAsync("Nothing waits for approval");
             Assert.Empty(await admin.ListQuorumTokensAsync(Cancel));
 
             await RequestAsync(rita, "reports");
