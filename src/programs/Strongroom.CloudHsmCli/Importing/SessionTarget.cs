@@ -1,5 +1,7 @@
+using Strongroom.CloudHsmCli.Crypto;
 using Strongroom.KeyFiles;
 using Strongroom.KeyFiles.Importing;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Importing;
 
@@ -18,6 +20,18 @@ internal sealed class SessionTarget(HsmSession session, string user, Cancellatio
 
     public async Task<byte[]> ReadAsync(ulong handle, ulong type) =>
         (await session.GetAttributesAsync(handle, [type], cancel))[0].Value.GetValueOrDefault().ToArray();
+
+    public async Task<byte[]?> TryHmacSha256Async(ulong handle, byte[] data)
+    {
+        try
+        {
+            return (await session.SignAsync(Mechanisms.Plain(Ckm.Sha256Hmac), handle, data, cancel)).ToArray();
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv != Ckr.DeviceError)
+        {
+            return null;
+        }
+    }
 
     public Task<ulong> ImportAsync(ClearKey key, WireAttribute[] attributes) => SecureImport.RunAsync(session, key, attributes, cancel);
 

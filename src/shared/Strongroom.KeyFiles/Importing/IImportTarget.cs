@@ -13,6 +13,9 @@ public interface IImportTarget
 
     Task<byte[]> ReadAsync(ulong handle, ulong type);
 
+    /// <summary>Returns null if the key may not sign. Only targets that import secret keys need this.</summary>
+    Task<byte[]?> TryHmacSha256Async(ulong handle, byte[] data) => Task.FromResult<byte[]?>(null);
+
     /// <summary>Sends a key to the HSM in wrapped form.</summary>
     Task<ulong> ImportAsync(ClearKey key, WireAttribute[] attributes);
 

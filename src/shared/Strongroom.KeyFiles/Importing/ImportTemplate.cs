@@ -1,3 +1,4 @@
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.KeyFiles.Importing;
@@ -8,6 +9,8 @@ namespace Strongroom.KeyFiles.Importing;
 public sealed record ImportTemplate(WireAttribute[] Required, WireAttribute[] Defaults)
 {
     internal WireAttribute[] All => [.. Required.Concat(Defaults).DistinctBy(attribute => attribute.Type)];
+
+    internal bool IsOfTokenKey => this[Cka.Token].Value is { Span: [not 0] };
 
     internal WireAttribute this[ulong type] => Array.Find(All, attribute => attribute.Type == type);
 

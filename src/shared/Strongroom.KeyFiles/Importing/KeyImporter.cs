@@ -30,9 +30,12 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         }
     }
 
-    /// <summary>Returns the stored key, or null. Secret keys are not recognized, because their check values are too short to prove equality.</summary>
-    /// <exception cref="KeyFileException">The stored key lacks a required attribute.</exception>
-    public Task<ulong?> FindAsync(ImportTemplate wanted) => FindAsync(key.Class, wanted);
+    /// <summary>Returns the stored key, or null.</summary>
+    /// <exception cref="KeyFileException">The stored private key lacks a required attribute.</exception>
+    public Task<ulong?> FindAsync(ImportTemplate wanted)
+    {
+        return key.PublicKey is null ? FindSecretKeyAsync(wanted) : FindAsync(key.Class, wanted);
+    }
 
     /// <summary>Stores the key and its public key, unless they are stored.</summary>
     /// <param name="ofPublicKey">Null if no public key is wanted. By default, it gets the private key's label and id.</param>
@@ -77,8 +80,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     /// <summary>Throws if the HSM refuses the key. Imports it as a session key, so that nothing is stored.</summary>
     public async Task ProbeAsync(ImportTemplate wanted)
     {
-        var notOnToken = new WireAttribute(Cka.Token, new byte[] { 0 });
-        var probe = await ImportAsync(wanted with { Required = [notOnToken, .. wanted.Required] });
+        var probe = await ImportAsync(wanted with { Required = [Flag(Cka.Token, false), .. wanted.Required] });
         await target.DestroyAsync(probe);
     }
 
@@ -86,7 +88,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     public async Task<List<string>> DescribeOthersAsync(ulong stored)
     {
         List<string> notes = [];
-        WireAttribute[] ofClass = [Number(Cka.Class, key.Class), new(Cka.Token, new byte[] { 1 })];
+        WireAttribute[] ofClass = [Number(Cka.Class, key.Class), Flag(Cka.Token, true)];
 
         // Copies are recognized by their public key, which a secret key does not have.
         var isSecretKey = key.PublicKey is null;
@@ -111,6 +113,8 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
 
     internal static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
 
+    private static WireAttribute Flag(ulong type, bool isOn) => new(type, BitConverter.GetBytes(isOn));
+
     private Task<ulong> ImportAsync(ImportTemplate wanted) => target.ImportAsync(key, wanted.Or(Number(Cka.Class, key.Class), _typeAndValues[0]).All);
 
     // Returns the CKA_ID of this key's stored certificate, by which programs pair the two. Empty if there is none.
@@ -129,7 +133,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     // Returns a stored token key with this public key, or null. A key with another wanted label or id does not count.
     private async Task<ulong?> FindAsync(ulong keyClass, ImportTemplate wanted)
     {
-        if (key.PublicKey is null || wanted[Cka.Token].Value is not { Span: [not 0] })
+        if (key.PublicKey is null || !wanted.IsOfTokenKey)
         {
             return null;
         }
@@ -153,6 +157,52 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
             $"the HSM already has this {(keyClass == Cko.PublicKey ? "public" : "private")} key with the label {label}, "
                 + "but with other attributes. Change them with `cloudhsm-cli key set-attribute`, or delete that key"
         );
+    }
+
+    // Returns a stored token key with the same value and all required attributes, or null. A check value has only
+    // 3 bytes, so it counts only among the few keys with the wanted label.
+    private async Task<ulong?> FindSecretKeyAsync(ImportTemplate wanted)
+    {
+        if (!wanted.IsOfTokenKey)
+        {
+            return null;
+        }
+
+        WireAttribute[] names = [Number(Cka.Class, key.Class), wanted[Cka.Token], .. _typeAndValues];
+        WireAttribute[] length = key.Type == Ckk.Des3 ? [] : [Number(Cka.ValueLen, (ulong)key.Bytes.Length)];
+        foreach (var stored in await target.FindAsync(new ImportTemplate(wanted.Required, [.. names, .. length]).All))
+        {
+            // The HSM has no check values for generic secrets.
+            var isGeneric = key.Type == Ckk.GenericSecret;
+            if (isGeneric ? await HasSameMacAsync(stored) : await HasSameCheckValueAsync(stored, wanted))
+            {
+                return stored;
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<bool> HasSameMacAsync(ulong stored)
+    {
+        var data = "strongroom key comparison"u8.ToArray();
+        var mac = await target.TryHmacSha256Async(stored, data);
+        return mac is not null && CryptographicOperations.FixedTimeEquals(mac, HMACSHA256.HashData(key.Bytes, data));
+    }
+
+    // The HSM computes the check value of the new key from a session key.
+    private async Task<bool> HasSameCheckValueAsync(ulong stored, ImportTemplate wanted)
+    {
+        if (await target.ReadAsync(stored, Cka.CheckValue) is not [_, ..] checkValue)
+        {
+            return false;
+        }
+
+        WireAttribute[] ofSession = [Flag(Cka.Token, false), Flag(Cka.Extractable, false)];
+        var probe = await ImportAsync(wanted with { Required = ofSession });
+        var ofProbe = await target.ReadAsync(probe, Cka.CheckValue);
+        await target.DestroyAsync(probe);
+        return ofProbe.SequenceEqual(checkValue);
     }
 
     private async Task<string> ReadLabelAsync(ulong handle) => System.Text.Encoding.UTF8.GetString(await target.ReadAsync(handle, Cka.Label));

@@ -181,6 +181,26 @@ public sealed class ImportExportTests : IDisposable
         Assert.All([raw, jwk], key => Assert.Equal(expected, key.GetProperty("key").GetProperty("attributes").GetProperty("check-value").GetString()));
     }
 
+    [Theory]
+    [InlineData("aes")]
+    [InlineData("generic-secret")]
+    public void Repeated_import_finds_the_secret_key_and_stores_another_value(string type)
+    {
+        var bytes = RandomNumberGenerator.GetBytes(32);
+
+        var first = Import(bytes);
+
+        Assert.Equal(first, Import(bytes));
+        Assert.NotEqual(first, Import(RandomNumberGenerator.GetBytes(32)));
+
+        string? Import(byte[] key)
+        {
+            var path = _scratch.Write("key.bin", key);
+            string[] words = ["key", "import", "raw", "--path", path, "--label", _label, "--key-type-class", type];
+            return _cli.AsUser(words).GetProperty("key").GetProperty("key-reference").GetString();
+        }
+    }
+
     [Fact]
     public async Task Imported_keys_are_never_sent_unencrypted()
     {

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using Strongroom.KeyFiles;
 using Strongroom.KeyFiles.Importing;
@@ -8,22 +9,44 @@ namespace Strongroom.CloudHsmCli.Tests.Importing;
 
 public sealed class KeyImporterTests
 {
-    [Fact]
-    public async Task Import_has_a_note_when_another_secret_key_has_the_label()
+    private const string Namesake = "new; another secret key has this label";
+
+    [Theory]
+    [InlineData(Ckk.Aes)]
+    [InlineData(Ckk.GenericSecret)]
+    public async Task Secret_key_is_stored_once_for_each_label_and_value(ulong type)
     {
-        using var key = new ClearKey(Cko.SecretKey, Ckk.Aes, new byte[32]);
-        var importer = new KeyImporter(new MemoryTarget(), key);
+        var target = new MemoryTarget();
 
-        Assert.Empty(await ImportAsync("data"));
-        Assert.Empty(await ImportAsync("other"));
-        var note = Assert.Single(await ImportAsync("data"));
-        Assert.StartsWith("another secret key has this label", note, StringComparison.Ordinal);
+        Assert.Equal("new", await ImportAsync(target, type, 1, TokenKey("data")));
+        Assert.Equal("stored", await ImportAsync(target, type, 1, TokenKey("data")));
+        Assert.Equal("new", await ImportAsync(target, type, 1, TokenKey("other")));
+        Assert.StartsWith(Namesake, await ImportAsync(target, type, 2, TokenKey("data")), StringComparison.Ordinal);
+        Assert.StartsWith("stored", await ImportAsync(target, type, 2, TokenKey("data")), StringComparison.Ordinal);
 
-        async Task<List<string>> ImportAsync(string label)
-        {
-            var stored = await importer.StoreAsync(TokenKey(label), ofPublicKey: null);
-            return await importer.DescribeOthersAsync(stored.Key);
-        }
+        Assert.Equal(3, (await target.FindAsync([])).Count);
+    }
+
+    [Theory]
+    [InlineData(Ckk.Aes)]
+    [InlineData(Ckk.GenericSecret)]
+    public async Task Secret_key_is_stored_again_when_the_values_cannot_be_compared(ulong type)
+    {
+        var target = new MemoryTarget { CanCompare = false };
+        await ImportAsync(target, type, 1, TokenKey("data"));
+
+        Assert.StartsWith(Namesake, await ImportAsync(target, type, 2, TokenKey("data")), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Secret_key_is_stored_again_when_the_stored_one_lacks_a_required_attribute()
+    {
+        var (target, plain) = (new MemoryTarget(), TokenKey("data"));
+        await ImportAsync(target, Ckk.Aes, 1, plain);
+
+        var wrapping = plain with { Required = [.. plain.Required, new(Cka.Wrap, new byte[] { 1 })] };
+
+        Assert.StartsWith(Namesake, await ImportAsync(target, Ckk.Aes, 1, wrapping), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -41,12 +64,25 @@ public sealed class KeyImporterTests
 
     private static ImportTemplate TokenKey(string label) => new([new(Cka.Label, Encoding.UTF8.GetBytes(label)), new(Cka.Token, new byte[] { 1 })], []);
 
+    // Returns whether the key is new, and the notes.
+    private static async Task<string> ImportAsync(MemoryTarget target, ulong type, byte value, ImportTemplate wanted)
+    {
+        using var key = new ClearKey(Cko.SecretKey, type, [value, .. new byte[31]]);
+        var importer = new KeyImporter(target, key);
+        var stored = await importer.StoreAsync(wanted, ofPublicKey: null);
+        var notes = await importer.DescribeOthersAsync(stored.Key);
+        return string.Join("; ", notes.Prepend(stored.IsNew ? "new" : "stored"));
+    }
+
     // An object's handle is its index in Created.
     private sealed class MemoryTarget : IImportTarget
     {
         public List<WireAttribute[]> Created { get; } = [];
 
         public List<ulong> Destroyed { get; } = [];
+
+        /// <summary>False: keys have no check values, and may not sign.</summary>
+        public bool CanCompare { get; init; } = true;
 
         public Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] query)
         {
@@ -59,7 +95,16 @@ public sealed class KeyImporterTests
 
         public Task<byte[]> ReadAsync(ulong handle, ulong type) => Task.FromResult(Read(handle, type));
 
-        public Task<ulong> ImportAsync(ClearKey key, WireAttribute[] attributes) => CreateAsync(attributes);
+        public Task<byte[]?> TryHmacSha256Async(ulong handle, byte[] data) =>
+            Task.FromResult(CanCompare ? HMACSHA256.HashData(Read(handle, Cka.Value), data) : null);
+
+        public Task<ulong> ImportAsync(ClearKey key, WireAttribute[] attributes)
+        {
+            var value = key.Bytes.ToArray();
+            var checkValue = CanCompare && key.Type == Ckk.Aes ? SHA256.HashData(value)[..3] : [];
+            var length = new WireAttribute(Cka.ValueLen, BitConverter.GetBytes((ulong)value.Length));
+            return CreateAsync([.. attributes, new(Cka.Value, value), new(Cka.CheckValue, checkValue), length]);
+        }
 
         public Task<ulong> CreateAsync(WireAttribute[] attributes)
         {
