@@ -10,7 +10,8 @@ namespace Strongroom.Deployment.Clusters.Settings;
 
 /// <summary>
 /// Keeps each <see cref="SharedSetting"/> equal on all machines, and decides which store has it. Each cluster has the settings of its HSMs. The main
-/// cluster also has the stores for backups, the trail's retention, the key rules and the prices. The KMS has its other settings and the console's.
+/// cluster also has the stores for backups, the trail's retention, the key rules, the prices and the list of
+/// seeded keys. The KMS has its other settings and the console's.
 /// </summary>
 /// <param name="more">Settings in the KMS's store that this project does not know.</param>
 public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
@@ -142,8 +143,11 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     private SettingMerge OfCluster(ClusterRecords cluster, bool isMain) =>
         new(layout, cluster, records => HsmSetting.All(layout, cluster.Cluster).Concat(isMain ? ListMainSettings(records) : [])) { IsComplete = isMain };
 
-    private SharedSetting[] ListMainSettings(RecordSet records) =>
-        [.. RepositorySetting.All(layout, records), .. WholeFileSetting.All(layout), .. KmsSetting.OfTrail(layout)];
+    private SharedSetting[] ListMainSettings(RecordSet records)
+    {
+        SharedSetting[] files = [.. WholeFileSetting.All(layout), new SeededKeysFile(layout)];
+        return [.. RepositorySetting.All(layout, records), .. files, .. KmsSetting.OfTrail(layout)];
+    }
 
     private string? ClusterOfKms()
     {

@@ -4,6 +4,7 @@ using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Files;
 using Strongroom.Manage.Tests.Deployment.Hsms;
 using Strongroom.Wire;
@@ -134,6 +135,35 @@ public sealed class SettingScopeTests : IAsyncDisposable
         _hsms.Store(_hsms.Stored.With(SharedValue.Kind, new SharedValue("hsm/zeroizeAfterFailedUnseals", "5", 1)));
         settings.Update(withKms: false);
         Assert.Equal("hsm rules", ListWritten(_first));
+    }
+
+    [Fact]
+    public void List_of_seeded_keys_is_committed_for_a_backup()
+    {
+        File.WriteAllText(SeededKeysFile.PathIn(_hsms.Layout), "one\ntwo\n");
+
+        Settings.CommitEdits();
+
+        Assert.Equal("""["one","two"]""", _hsms.Stored.Find(SharedValue.Kind, "seeded-hsm-keys")?.Json);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Seeded_keys_of_another_machine_or_a_backup_are_findings_until_they_are_removed(bool isRestored)
+    {
+        _hsms.Store(RecordSet.Empty.With(SharedValue.Kind, new SharedValue("seeded-hsm-keys", """["one"]""", 1)));
+        if (isRestored)
+        {
+            Settings.PrepareRestore(First, isTrial: false);
+        }
+
+        Settings.Update(withKms: false);
+        Assert.Equal("one", Assert.Single(KmsSeeding.FindSeededKeys(_hsms.Layout, null)).Subject);
+
+        _hsms.Store(RecordSet.Empty.With(SharedValue.Kind, new SharedValue("seeded-hsm-keys", null, 2)));
+        Settings.Update(withKms: false);
+        Assert.Empty(KmsSeeding.FindSeededKeys(_hsms.Layout, null));
     }
 
     [Fact]
