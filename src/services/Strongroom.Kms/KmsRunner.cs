@@ -206,11 +206,12 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
 
     private RecordSync CreateSync(KmsSetup settings, KeyFleet fleet, RecordStore store, DeploymentRecords copy, TrailLog trail)
     {
-        var servers = new EnrolledServers(store, copy, settings.Machine);
-        var earlier = new EarlierServers(store, copy, settings.Machine);
+        var machine = settings.Machine;
+        var servers = new EnrolledServers(store, copy, machine);
+        var earlier = new EarlierServers(store, copy, machine);
         var rights = new RightsGate(store, new RightsApproval(fleet, store), Calls is null ? null : new OwnEvents(trail, time));
         var withdrawals = new Withdrawals(store, Path.Combine(settings.Folder, "records"));
-        var reconciler = new CopyReconciler(store, copy, earlier, rights, withdrawals, settings.Machine, time, log);
+        var reconciler = new CopyReconciler(store, copy, servers, earlier, rights, withdrawals, machine, time, log);
         return new RecordSync(store, copy, servers, earlier, rights, reconciler, log);
     }
 

@@ -26,8 +26,8 @@ public sealed record VaultSecret(string Mount, string Id, string Key, string? Ci
     public DateTimeOffset? Separated { get; init; }
 
     /// <summary>
-    /// Whether its data key awaits the first read. Data may still need that key: a restore can undo the note of a read,
-    /// and servers of earlier releases ignore this field.
+    /// Whether its data key awaits the first read. Data may still need that key after a downgrade, because servers
+    /// before release 0.11 ignore this field.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUnread { get; init; }
@@ -49,6 +49,13 @@ public sealed record VaultSecret(string Mount, string Id, string Key, string? Ci
         VaultSecret[] all = [.. records.All(Kind).Where(secret => secret.Path == path)];
         var generated = Array.FindAll(all, secret => secret.Ciphertext is not null);
         return generated.Length > 0 ? generated : [.. all.Take(1)];
+    }
+
+    /// <summary>Counts all data keys as read. Use this when the records may lack the note of a read.</summary>
+    public static RecordSet AssumeRead(RecordSet records)
+    {
+        var unread = records.All(Kind).Where(secret => secret.IsUnread);
+        return unread.Aggregate(records, (all, secret) => all.With(Kind, secret with { IsUnread = false }));
     }
 
     public static bool AreDifferent(IEnumerable<VaultSecret> secrets) => secrets.Select(secret => secret.Ciphertext).OfType<string>().Distinct().Count() > 1;

@@ -12,6 +12,7 @@ namespace Strongroom.Kms.Machines;
 internal sealed class CopyReconciler(
     RecordStore store,
     DeploymentRecords records,
+    EnrolledServers servers,
     EarlierServers earlier,
     RightsGate rights,
     Withdrawals withdrawals,
@@ -47,7 +48,8 @@ internal sealed class CopyReconciler(
         {
             case null or DeploymentStage.WentBack or DeploymentStage.Recovered when isAhead:
             case DeploymentStage.Complete when isAhead && isImported && !store.IsShared:
-                var newer = stored.Records.WritesTo(machine?.KeepSecrets(local.Committed, stored.Records) ?? local.Committed);
+                var ofCopy = machine?.KeepSecrets(local.Committed, stored.Records) ?? local.Committed;
+                var newer = stored.Records.WritesTo(VaultSecret.AssumeRead(ofCopy));
                 if (await _writer.WriteAsync(stored, newer, DeploymentStage.WentBack, local.Revision, cancel))
                 {
                     log.BroughtForward(newer.Length);
@@ -70,7 +72,15 @@ internal sealed class CopyReconciler(
         var withSecrets = isSameDeployment ? machine?.KeepSecrets(stored.Records, local.Committed) : null;
         if (withSecrets is not null && withSecrets != stored.Records)
         {
-            await BringForwardAsync(stored, stored.Records.WritesTo(withSecrets), cancel);
+            await BringForwardAsync(stored, stored.Records.WritesTo(VaultSecret.AssumeRead(withSecrets)), cancel);
+            return null;
+        }
+
+        // Earlier servers don't note that they have served a secret.
+        var withReads = servers.AnyIsBefore(new(0, 11, 0)) ? VaultSecret.AssumeRead(stored.Records) : stored.Records;
+        if (withReads != stored.Records)
+        {
+            await _writer.CommitAsync(stored, stored.Records.WritesTo(withReads), cancel);
             return null;
         }
 

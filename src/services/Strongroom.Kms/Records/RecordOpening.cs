@@ -1,3 +1,4 @@
+using Strongroom.Aws.Records;
 using Strongroom.Crypto;
 using Strongroom.Kms.Kmip;
 using Strongroom.Store;
@@ -70,6 +71,7 @@ internal sealed class RecordOpening(
             if (accepted is not null || _older.WentBack)
             {
                 await RestartWaitingPeriodsAsync(opened, state, cancel);
+                await AssumeSecretsReadAsync(opened, state, cancel);
             }
 
             _damaged.End([.. opened.Damaged.Where(path => !DeploymentHead.Covers(path))]);
@@ -158,6 +160,26 @@ internal sealed class RecordOpening(
         foreach (var path in damaged)
         {
             set.Delete(path);
+        }
+    }
+
+    // Lost records may have noted a secret's first read. Each secret gets its own commit, which limits the size.
+    // The revision stays, so that a newer copy still counts as newer.
+    private static async Task AssumeSecretsReadAsync(SealedStore store, KmsState state, CancellationToken cancel)
+    {
+        foreach (var _ in state.Deployment.Records.All(VaultSecret.Kind).Where(secret => secret.IsUnread))
+        {
+            await CommitAsync(store, state, AssumeNextRead, cancel);
+        }
+
+        static void AssumeNextRead(ChangeSet set)
+        {
+            var stored = set.Deployment();
+            var writes = stored.Records.WritesTo(VaultSecret.AssumeRead(stored.Records));
+            if (stored.Head is { } head && writes is [var next, ..])
+            {
+                set.Put(DeploymentHead.New(head.Revision, head.Stage), [next]);
+            }
         }
     }
 

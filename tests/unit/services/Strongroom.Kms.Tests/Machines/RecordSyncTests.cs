@@ -12,6 +12,8 @@ namespace Strongroom.Kms.Tests.Machines;
 /// <summary>The KMS's store decides about users and tokens, whatever a machine's copy says.</summary>
 public sealed class RecordSyncTests(KmsWorld world) : IDisposable
 {
+    private static readonly VaultSecret UnreadSecret = new("db", "1", "key", "AAAA", default, "a") { IsUnread = true };
+
     private readonly TestFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
@@ -224,6 +226,38 @@ public sealed class RecordSyncTests(KmsWorld world) : IDisposable
 
         first.Identities.Records.ReadNewest();
         Assert.Null(first.Kms.TroubleOfImport);
+    }
+
+    [Theory]
+    [InlineData("0.10.0", false)]
+    [InlineData("0.11.0", true)]
+    public async Task New_secret_is_unread_only_when_all_servers_note_reads(string version, bool isUnread)
+    {
+        var machine = new TestMachine("first") { Servers = ["first", "second"] };
+        await using var first = await StartAsync("first", server => server.Machine = machine);
+        var records = first.Identities.Records;
+        records.Change(all => all.With(ServerVersion.Kind, new ServerVersion("second", version)));
+
+        records.Change(all => all.With(VaultSecret.Kind, UnreadSecret));
+
+        Assert.Equal(isUnread, Assert.Single(records.ReadNewest().All(VaultSecret.Kind)).IsUnread);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Secrets_count_as_read_after_a_restore_but_not_after_a_restart(bool isRestored)
+    {
+        await using var server = await StartAsync("first");
+        var records = server.Identities.Records;
+        records.Change(all => all.WithOnly(VaultSecret.Kind, [UnreadSecret, UnreadSecret with { Id = "2" }]));
+        var revision = records.Local.Revision;
+
+        await RestartAsync(server, isRestored ? new OlderRecords(server.Folder).NoteGoingBack : () => { });
+
+        var secrets = records.ReadNewest().All(VaultSecret.Kind);
+        Assert.Equal([!isRestored, !isRestored], secrets.Select(secret => secret.IsUnread));
+        Assert.Equal(revision, records.Local.Revision);
     }
 
     [Theory]
