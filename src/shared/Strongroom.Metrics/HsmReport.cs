@@ -67,6 +67,9 @@ public sealed record HsmReport
     public string[] RejectingReceivers { get; init; } = [];
     public LimitUse[] Limits { get; init; } = [];
 
+    /// <summary>Null if hsm.json is not valid, or if the HSM runs release 0.10.0 or an earlier one.</summary>
+    public SettingsReport? Settings { get; init; }
+
     /// <summary>When each CA for client certificates expires, by its reference.</summary>
     public Dictionary<string, DateTimeOffset> TrustAnchors { get; init; } = [];
 
@@ -84,6 +87,11 @@ public sealed record HsmReport
 }
 
 public sealed record AnchorReport(ulong Epoch, ulong Sequence);
+
+/// <summary>Says which of the shared members of hsm.json need no restart.</summary>
+/// <param name="Written">The modification time of the hsm.json that the HSM has compared, UTC.</param>
+/// <param name="InEffect">The names of the members whose values the HSM uses.</param>
+public sealed record SettingsReport(DateTime Written, string[] InEffect);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(HsmReport))]

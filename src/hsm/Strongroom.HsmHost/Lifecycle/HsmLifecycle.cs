@@ -146,7 +146,8 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     {
         var report = await ReadReportAsync(cancel);
         var counters = CountersOf(report).GroupBy(counter => counter.Name).ToDictionary(group => group.Key, group => group.Last().Value);
-        return new GetHsmReportReply(HsmReport.Format, (report with { Counters = counters }).Encode());
+        var complete = report with { Counters = counters, Settings = _state.CompareSettings() };
+        return new GetHsmReportReply(HsmReport.Format, complete.Encode());
     }
 
     public Task<string> MetricsAsync(CancellationToken cancel) =>

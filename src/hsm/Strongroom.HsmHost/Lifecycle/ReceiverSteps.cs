@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Audit;
 using Strongroom.AuditReceivers;
@@ -33,8 +32,6 @@ internal sealed class ReceiverSteps(StateDirectory state, RunningHsm running, St
                 {
                     throw new NotNowException($"this HSM still sends to another receiver named {receiver.Name}. Restart it first");
                 }
-
-                NoteIfInEffect(written);
             },
             cancel
         );
@@ -49,8 +46,6 @@ internal sealed class ReceiverSteps(StateDirectory state, RunningHsm running, St
             _ => { }, // The next round tries again. Until then, status asks for a restart.
             stop
         );
-
-    private static string Format(HsmFile settings) => JsonSerializer.Serialize(settings, HsmJson.Default.HsmFile);
 
     // Deleting a receiver needs no approvals if another one has its address. So that one must work.
     private bool MayStop(ForwardSettings receiver)
@@ -79,26 +74,7 @@ internal sealed class ReceiverSteps(StateDirectory state, RunningHsm running, St
 
             await running.RecordAsync(AuditOperation.ChangeSetting, $"receiver {receiver.Name} deleted");
             state.Hsm.Audit.Forward = [.. state.Hsm.Audit.Forward.Where(other => other.Name != receiver.Name)];
-            NoteIfInEffect(written);
             await running.Service!.Receivers.StopAsync(receiver);
-        }
-    }
-
-    // If the HSM now runs with the settings of hsm.json, show that in the control socket's modification time.
-    private void NoteIfInEffect(HsmFile written)
-    {
-        if (Format(written with { Store = "" }) != Format(state.Hsm with { Store = "", RootOfTrust = written.RootOfTrust }))
-        {
-            return;
-        }
-
-        try
-        {
-            File.SetLastWriteTimeUtc(state.ControlSocket, DateTime.UtcNow);
-        }
-        catch (FileNotFoundException)
-        {
-            // The HSM is stopping.
         }
     }
 }

@@ -52,6 +52,12 @@ internal sealed record AuditSettings
             _ => Forward.Select(f => f is null ? "audit.forward: a receiver is missing" : f.Check()).FirstOrDefault(cause => cause is not null),
         };
 
+    public bool IsSameAs(AuditSettings other)
+    {
+        var hasSameReceivers = Forward.ToHashSet().SetEquals(other.Forward);
+        return hasSameReceivers && this with { Forward = other.Forward } == other;
+    }
+
     /// <param name="forwarded">Returns the number of the last event that a receiver has.</param>
     public AuditOptions ToOptions(
         string directory,

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Strongroom.Metrics;
 
 namespace Strongroom.HsmHost.State;
 
@@ -96,6 +97,33 @@ internal sealed partial class StateDirectory : IDisposable
         catch (StateException invalid)
         {
             throw new IdentityException(invalid.Message);
+        }
+    }
+
+    /// <summary>Compares hsm.json with the settings in use. Returns null if the file is not valid.</summary>
+    public SettingsReport? CompareSettings()
+    {
+        try
+        {
+            // Read the time first, so that the report never has a later time than the content that was compared.
+            var written = System.IO.File.GetLastWriteTimeUtc(File(HsmFileName));
+            var onDisk = HsmFile.ReadFrom(Path);
+            List<string> inEffect = [];
+            if (onDisk.Audit.IsSameAs(Hsm.Audit))
+            {
+                inEffect.Add("audit");
+            }
+
+            if (onDisk.ZeroizeAfterFailedUnseals == Hsm.ZeroizeAfterFailedUnseals)
+            {
+                inEffect.Add("zeroizeAfterFailedUnseals");
+            }
+
+            return new(written, [.. inEffect]);
+        }
+        catch (Exception unread) when (unread is StateException or IOException or UnauthorizedAccessException)
+        {
+            return null;
         }
     }
 

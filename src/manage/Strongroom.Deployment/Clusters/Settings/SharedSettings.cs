@@ -64,8 +64,12 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     public void CommitEdits() => Update(withKms: true, onlyCommits: true);
 
     /// <summary>Commits and follows only the settings of a cluster's HSMs, without waiting for the servers to do that.</summary>
-    internal void UpdateHsms(string cluster) =>
-        IgnoreFailure(() => new SettingMerge(layout, Records(cluster), _ => HsmSetting.All(layout, cluster)) { IsComplete = false }.Update([], []));
+    internal void UpdateHsms(string cluster)
+    {
+        var records = Records(cluster);
+        var merge = new SettingMerge(layout, records, _ => records.HsmSettings) { IsComplete = false };
+        IgnoreFailure(() => merge.Update([], []));
+    }
 
     internal ClusterRecords? FindMainCluster() => ListClusters().FirstOrDefault();
 
@@ -140,8 +144,15 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
             .Where(cluster => includes(cluster.Records.Cluster))
             .Select(cluster => OfCluster(cluster.Records, cluster.IsMain));
 
-    private SettingMerge OfCluster(ClusterRecords cluster, bool isMain) =>
-        new(layout, cluster, records => HsmSetting.All(layout, cluster.Cluster).Concat(isMain ? ListMainSettings(records) : [])) { IsComplete = isMain };
+    private SettingMerge OfCluster(ClusterRecords cluster, bool isMain)
+    {
+        return new(layout, cluster, SettingsIn) { IsComplete = isMain };
+
+        IEnumerable<SharedSetting> SettingsIn(RecordSet records)
+        {
+            return cluster.HsmSettings.Concat(isMain ? ListMainSettings(records) : []);
+        }
+    }
 
     private SharedSetting[] ListMainSettings(RecordSet records)
     {

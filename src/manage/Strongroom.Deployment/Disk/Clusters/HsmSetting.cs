@@ -1,35 +1,41 @@
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Metrics;
 
 namespace Strongroom.Deployment.Disk.Clusters;
 
 /// <summary>
 /// A member of hsm.json that is the same for all HSMs of a cluster. Only an HSM can check it, and an invalid value would keep all HSMs from starting. So an
-/// edit is shared only after its HSM has started with it.
+/// edit is shared only after its HSM uses it.
 /// </summary>
 internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : SharedSetting($"hsm/{member}", layout.HsmSettings(hsm.Id))
 {
     // The HSM creates this socket just after it has read and checked its settings.
     private readonly string _socket = layout.ControlSocket(hsm.Id);
 
+    /// <summary>Asks the running HSM which settings it uses. Returns null if the HSM does not say.</summary>
+    public Func<SettingsReport?> AskHsm { get; init; } = () => null;
+
     public override string Title => $"\"{member}\" in {FileName}";
 
     public override bool IsLeftOutOfTrials => true;
 
-    public override string? PendingCheck => File.GetLastWriteTimeUtc(_socket) < File.GetLastWriteTimeUtc(FileName) ? Restart : null;
+    public override string? PendingCheck => IsInEffect(File.GetLastWriteTimeUtc(FileName)) ? null : Restart;
 
     private string Restart => OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, hsm.Hsm);
 
     /// <summary>An HSM that has not joined yet is left out. It gets the <see cref="InheritedSettings"/> when it joins.</summary>
-    public static IEnumerable<SharedSetting> All(Layout layout, string cluster) =>
+    public static IEnumerable<SharedSetting> All(Layout layout, string cluster, Func<HsmRecord, SettingsReport?> ask) =>
         from hsm in DeploymentFile.Read(layout).Hsms
         where hsm.Cluster == cluster && layout.HasJoined(hsm.Id)
         from member in InheritedSettings.Members
-        select new HsmSetting(layout, hsm, member);
+        select new HsmSetting(layout, hsm, member) { AskHsm = () => ask(hsm) };
 
-    /// <summary>A restart is needed if the HSM started earlier. Its socket has the date of its start.</summary>
-    public override string? RestartFor(DateTime written) => File.Exists(_socket) && File.GetLastWriteTimeUtc(_socket) < written ? Restart : null;
+    public override string? RestartFor(DateTime written)
+    {
+        return File.Exists(_socket) && !IsInEffect(written) ? Restart : null;
+    }
 
     /// <summary>In the audit settings, leaves out the defaults, and replaces each CA's path by its PEM text.</summary>
     public override JsonNode? Read()
@@ -56,6 +62,19 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : 
         }
 
         SettingFile.WriteMember(FileName, member, value);
+    }
+
+    // A value is in effect if the HSM has started after it was written, or if the HSM reports that it uses the value.
+    private bool IsInEffect(DateTime written)
+    {
+        if (File.GetLastWriteTimeUtc(_socket) >= written)
+        {
+            return true;
+        }
+
+        // The report must be about the file that the caller has read.
+        var modified = File.GetLastWriteTimeUtc(FileName);
+        return AskHsm() is { } report && report.Written == modified && report.InEffect.Contains(member);
     }
 
     private static void ReplaceAuthorities(JsonNode audit, Func<string, string> replace)

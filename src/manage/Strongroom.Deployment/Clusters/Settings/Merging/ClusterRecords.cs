@@ -5,6 +5,7 @@ using Strongroom.Client;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Metrics;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -36,6 +37,9 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
 
     /// <summary>Whether this machine has an HSM of the cluster that could read the records.</summary>
     public bool IsHere => Joined.Any();
+
+    /// <summary>The shared settings in the files of this machine's HSMs.</summary>
+    public IEnumerable<SharedSetting> HsmSettings => HsmSetting.All(layout, cluster, TryReadSettings);
 
     private HsmRecord[] Hsms => [.. DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster)];
 
@@ -91,6 +95,18 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         }
 
         throw NotCommitted($"Nothing was changed, because other changes of the settings of {cluster} came first");
+    }
+
+    private SettingsReport? TryReadSettings(HsmRecord hsm)
+    {
+        try
+        {
+            return Call(hsm, control => ClusterControl.ReadReportAsync(control, CancellationToken.None)).Settings;
+        }
+        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException)
+        {
+            return null;
+        }
     }
 
     // Asks the HSM that answered last, and then the others. If none answers, returns null and sets _failure.

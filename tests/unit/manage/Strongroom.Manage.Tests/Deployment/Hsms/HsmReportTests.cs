@@ -75,6 +75,9 @@ public sealed class HsmReportTests(TestHsm hsm) : IClassFixture<TestHsm>
         Assert.Equal(reports[1].Counters.Keys, reports[0].Counters.Keys);
         return reports[0];
 
-        static string FactsOf(HsmReport report) => Encoding.UTF8.GetString((report with { Counters = [] }).Encode());
+        static string FactsOf(HsmReport report)
+        {
+            return Encoding.UTF8.GetString((report with { Counters = [], Settings = null }).Encode());
+        }
     }
 }

@@ -21,6 +21,21 @@ public sealed class HsmSettingTests : EmptyDeployment
         Assert.Null(setting.PendingCheck ?? setting.RestartFor(Now.UtcDateTime));
     }
 
+    [Theory]
+    [InlineData("audit", 0, false)]
+    [InlineData("audit", -1, true)]
+    [InlineData("zeroizeAfterFailedUnseals", 0, true)]
+    public void Restart_is_due_unless_the_hsm_uses_this_member_of_the_present_file(string used, int days, bool isDue)
+    {
+        var written = Now.UtcDateTime;
+        var setting = new HsmSetting(Layout, First, "audit") { AskHsm = () => new(written.AddDays(days), [used]) };
+        File.SetLastWriteTimeUtc(Put(setting.FileName, "{}"), written);
+        File.SetLastWriteTimeUtc(Put(Layout.ControlSocket(First.Id)), written.AddDays(-2));
+
+        Assert.Equal(isDue, setting.PendingCheck is not null);
+        Assert.Equal(isDue, setting.RestartFor(written) is not null);
+    }
+
     [Fact]
     public void All_has_the_settings_of_the_joined_hsms_of_the_cluster()
     {
@@ -28,7 +43,7 @@ public sealed class HsmSettingTests : EmptyDeployment
         Put($"hsms/{HsmA}/cluster.sealed");
         Put("hsms/hsm-ccccccccccc/cluster.sealed");
 
-        var settings = HsmSetting.All(Layout, ClusterA).ToArray();
+        var settings = HsmSetting.All(Layout, ClusterA, _ => null).ToArray();
 
         Assert.Equal(["hsm/audit", "hsm/zeroizeAfterFailedUnseals"], settings.Select(setting => setting.Name));
         Assert.All(settings, setting => Assert.Equal(Layout.HsmSettings(First.Id), setting.FileName));

@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Security;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Procedures.Jobs;
+
+namespace Strongroom.AdminCli.Tests.Procedures;
+
+/// <summary>A running HSM gets and loses a receiver of its audit log.</summary>
+public sealed class ReceiverChangeTests
+{
+    private readonly ConcurrentQueue<string> _received = [];
+
+    private TestSite _site = null!;
+    private TestMachine _machine = null!;
+    private string _url = "";
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private JobRun Run => new(_machine.Layout, _machine.Cluster, _machine, _site.Watch(_machine));
+
+    private string SettingsFile => _machine.Layout.HsmSettings(_machine.Hsms[0].Id);
+
+    private Finding[] Findings => new SharedSettings(_machine.Layout).Check(DateTimeOffset.UtcNow, _ => true);
+
+    [Fact]
+    public Task Changes_of_receivers_need_no_restart_and_do_not_count_as_a_start() =>
+        WithReceiverAsync(async () =>
+        {
+            var files = new HsmClusterFiles(_machine.Layout, _machine.Hsms[0].Id);
+            var started = files.LastStart;
+
+            await CreateAsync();
+            Assert.Empty(Findings);
+            await DeleteAsync();
+            await Waiting.UntilAsync(() => Findings is []);
+            Assert.Equal(started, files.LastStart);
+
+            SettingFile.WriteMember(SettingsFile, "zeroizeAfterFailedUnseals", 5);
+            Assert.Equal("hsm/zeroizeAfterFailedUnseals", Assert.Single(Findings).Subject);
+        });
+
+    private async Task WithReceiverAsync(Func<Task> test)
+    {
+        await using var site = new TestSite(isInterrupted: false);
+        site.Admins.CreateKeys();
+        _site = site;
+        _machine = await site.SetUpAsync(_ => site.Answers with { Kms = InitAnswers.None });
+        using var authority = new TestAuthority("receiver");
+        using var certificate = authority.IssueServer(IPAddress.Loopback);
+        await File.WriteAllTextAsync(site["receiver.crt"], authority.Pem, Cancel);
+        var context = SslStreamCertificateContext.Create(certificate, null, offline: true);
+        await using var receiver = await ScriptedServer.StartAsync(
+            async http => _received.Enqueue(await new StreamReader(http.Request.Body).ReadToEndAsync(Cancel)),
+            new(() => context)
+        );
+        _url = $"https://{receiver.Url.Authority}/v1/logs";
+        await test();
+    }
+
+    private Task CreateAsync()
+    {
+        return _site.Admins.RunApprovedAsync(_machine, TryAsync);
+
+        Task TryAsync() => ReceiverJob.RunAsync(Run, "siem", _url, _site["receiver.crt"], withCalls: false, Cancel);
+    }
+
+    private async Task DeleteAsync()
+    {
+        await _site.Admins.RunApprovedAsync(_machine, () => Task.Run(() => ReceiverJob.Delete(Run, "siem"), Cancel));
+        await ReceiveAsync("receiver siem deleted");
+    }
+
+    private Task ReceiveAsync(string text)
+    {
+        return Waiting.UntilAsync(() => _received.Any(body => body.Contains(text, StringComparison.Ordinal)), text);
+    }
+}
