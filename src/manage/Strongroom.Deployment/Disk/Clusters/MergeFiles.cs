@@ -54,7 +54,8 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
     public void Remember(SharedSetting setting, SharedValue? value, DateTime? written)
     {
         var common = ReadCommon();
-        common[KeyOf(setting)] = new(SharedValue.HashOf(value?.Json), value?.Revision ?? 0, written);
+        var json = setting.Name == DeletedReceivers.Setting ? value?.Json : null;
+        common[KeyOf(setting)] = new(SharedValue.HashOf(value?.Json), value?.Revision ?? 0, written) { Json = json };
         common.Remove(RefusalKeyOf(setting));
         WriteCommon(common);
     }

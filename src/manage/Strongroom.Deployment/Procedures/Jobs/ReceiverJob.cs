@@ -14,7 +14,7 @@ public static class ReceiverJob
 {
     private const int MaxReceivers = 8;
 
-    private const string Setting = "hsm/" + InheritedSettings.Audit;
+    private const string Setting = DeletedReceivers.Setting;
 
     /// <param name="to">HOST:PORT for syslog, or a URL for OTLP.</param>
     /// <param name="authorityFile">The receiver's CA. If null, each machine uses its own CAs.</param>
@@ -146,22 +146,14 @@ public static class ReceiverJob
 
     private static SharedValue WithoutReceiver(SharedValue? stored, string name)
     {
-        var audit = JsonNode.Parse(stored?.Json ?? "{}")!.AsObject();
-        var receivers = audit["forward"] as JsonArray ?? [];
-        var receiver = receivers.FirstOrDefault(candidate => (string?)candidate?["name"] == name);
+        var receivers = DeletedReceivers.ReceiversIn(stored?.Json);
+        var receiver = Array.Find(receivers, candidate => (string?)candidate["name"] == name);
         if (receiver is null)
         {
             throw new RefusalException($"The cluster has no receiver named {name}.");
         }
 
-        // Leave out what is empty, as HsmSetting.Read does. Otherwise no machine's file would equal the record.
-        receivers.Remove(receiver);
-        if (receivers.Count == 0)
-        {
-            audit.Remove("forward");
-        }
-
-        var json = audit.Count > 0 ? SharedValue.JsonOf(audit) : null;
+        var json = SharedValue.JsonOf(DeletedReceivers.Remove(stored!.Json, [receiver]));
         return SharedValue.After(stored, known: 0, isNew: true, Setting, json);
     }
 

@@ -6,6 +6,7 @@ using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures.Jobs;
+using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Tests.Procedures;
 
@@ -41,6 +42,21 @@ public sealed class ReceiverChangeTests
 
             SettingFile.WriteMember(SettingsFile, "zeroizeAfterFailedUnseals", 5);
             Assert.Equal("hsm/zeroizeAfterFailedUnseals", Assert.Single(Findings).Subject);
+        });
+
+    [Fact]
+    public Task Hsm_stops_sending_to_a_deleted_receiver_while_an_edit_is_pending() =>
+        WithReceiverAsync(async () =>
+        {
+            await CreateAsync();
+            var audit = SavedJson.ReadNode(SettingsFile)!["audit"]!;
+            audit["keepDays"] = 30;
+            SettingFile.WriteMember(SettingsFile, "audit", audit);
+
+            await DeleteAsync();
+
+            Assert.Equal("""{"keepDays":30}""", SavedJson.ReadNode(SettingsFile)!["audit"]!.ToJsonString());
+            Assert.Matches("^the edit of .* is not in effect yet", Assert.Single(Findings).Text);
         });
 
     private async Task WithReceiverAsync(Func<Task> test)

@@ -15,6 +15,9 @@ internal enum MergeStep
     /// <summary>The record replaces this machine's copy.</summary>
     Follow,
 
+    /// <summary>This machine's copy loses the <see cref="DeletedReceivers"/>, and keeps its pending edit.</summary>
+    FollowDeletions,
+
     /// <summary>The copies were changed independently, so neither replaces the other.</summary>
     Conflict,
 }

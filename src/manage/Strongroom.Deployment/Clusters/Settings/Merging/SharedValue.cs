@@ -55,6 +55,10 @@ internal sealed record CommonValue(string? Hash, long Revision, DateTime? Writte
     /// <summary>Only for a value that the store has refused: names the request for its approvals.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Request { get; init; }
+
+    /// <summary>The value itself, only for <see cref="DeletedReceivers"/>. Other settings can contain keys.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Json { get; init; }
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]

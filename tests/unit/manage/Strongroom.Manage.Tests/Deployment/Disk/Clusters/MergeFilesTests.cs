@@ -41,7 +41,8 @@ public sealed class MergeFilesTests : EmptyDeployment
         Merge.Remember(setting, new("name", "1", 7), Now.UtcDateTime);
 
         Assert.Null(Merge.FindRequest(setting, "1"));
-        Assert.Equal(new CommonValue(SharedValue.HashOf("1"), 7, Now.UtcDateTime), Merge.CommonOf(setting));
+        var expected = new CommonValue(SharedValue.HashOf("1"), 7, Now.UtcDateTime) { Json = "1" };
+        Assert.Equal(expected, Merge.CommonOf(setting));
         Assert.Equal(new CommonValue(null, 0, null), Merge.CommonOf(other));
     }
 
