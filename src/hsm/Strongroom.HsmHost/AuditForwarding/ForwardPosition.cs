@@ -15,6 +15,16 @@ internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOff
 {
     public static string FileOf(StateDirectory state, ForwardSettings receiver) => state.File($"audit-forward-{receiver.Name}.json");
 
+    /// <summary>Deletes the positions of former receivers, because new ones can get their names.</summary>
+    public static void DeleteUnused(StateDirectory state)
+    {
+        var used = state.Hsm.Audit.Forward.Select(receiver => FileOf(state, receiver));
+        foreach (var file in Directory.GetFiles(state.Path, "audit-forward-*.json").Except(used))
+        {
+            File.Delete(file);
+        }
+    }
+
     public static ForwardPosition Read(string path)
     {
         try

@@ -25,6 +25,7 @@ internal sealed class Receivers : IAsyncDisposable
         _folder = folder;
         _module = module;
         _logger = loggers.CreateLogger("Strongroom.Forwarding");
+        ForwardPosition.DeleteUnused(state);
         foreach (var settings in state.Hsm.Audit.Forward)
         {
             Start(settings);

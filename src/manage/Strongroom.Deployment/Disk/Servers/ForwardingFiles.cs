@@ -7,7 +7,19 @@ namespace Strongroom.Deployment.Disk.Servers;
 /// <summary>Says who receives the trail, and how much of it one receiver has.</summary>
 internal sealed class ForwardingFiles(string folder, string name)
 {
-    private readonly string _position = Path.Combine(folder, $"forwarded-{name}");
+    private const string Prefix = "forwarded-";
+
+    private readonly string _position = Path.Combine(folder, Prefix + name);
+
+    public static void DeletePositionsExcept(string folder, IEnumerable<string> names)
+    {
+        // A file with an extension is a draft that a forwarder is writing.
+        var positions = IfPresent.ListFiles(folder, Prefix + "*").Where(file => !Path.HasExtension(file));
+        foreach (var file in positions.ExceptBy(names.Select(kept => Prefix + kept), Path.GetFileName))
+        {
+            File.Delete(file);
+        }
+    }
 
     public static List<ForwardSettings> ReadReceivers(Layout layout, HsmRecord hsm) => Read(layout, hsm, onlyWithCalls: true);
 

@@ -5,6 +5,7 @@ using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures.Jobs;
 using Strongroom.Files;
 
@@ -58,6 +59,39 @@ public sealed class ReceiverChangeTests
             Assert.Equal("""{"keepDays":30}""", SavedJson.ReadNode(SettingsFile)!["audit"]!.ToJsonString());
             Assert.Matches("^the edit of .* is not in effect yet", Assert.Single(Findings).Text);
         });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task Receiver_with_the_name_of_a_deleted_one_gets_the_whole_log(bool missesDeletion) =>
+        WithReceiverAsync(async () =>
+        {
+            var position = Path.Combine(_machine.Layout.Hsm(_machine.Hsms[0].Id), "audit-forward-siem.json");
+            await CreateAsync();
+            await Waiting.UntilAsync(() => File.Exists(position));
+            var saved = await File.ReadAllBytesAsync(position, Cancel);
+            await DeleteAsync();
+            await Waiting.UntilAsync(() => !File.Exists(position));
+            if (missesDeletion)
+            {
+                // An HSM that is stopped during the deletion still has the position at its next start.
+                await _machine.DisposeAsync();
+                await File.WriteAllBytesAsync(position, saved, Cancel);
+                await _machine.StartAsync();
+                await Waiting.UntilAsync(IsServingAsync);
+            }
+
+            _received.Clear();
+            await CreateAsync();
+
+            await ReceiveAsync("""{"key":"sequence","value":{"stringValue":"1"}}""");
+        });
+
+    private async Task<bool> IsServingAsync()
+    {
+        var status = await new StatusReader(_machine.Layout).ReadHsmsAsync(Cancel);
+        return status.Hsms.All(hsm => hsm.IsServing);
+    }
 
     private async Task WithReceiverAsync(Func<Task> test)
     {
