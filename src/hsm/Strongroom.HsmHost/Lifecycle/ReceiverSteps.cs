@@ -60,8 +60,8 @@ internal sealed class ReceiverSteps(StateDirectory state, RunningHsm running, St
         return !cluster.Module.Jobs.HasReceiver(receiver.To) || sameAddress.Intersect(working).Any();
     }
 
-    // Both the cluster's settings and hsm.json must agree. The settings alone don't suffice, because nothing commits the
-    // receivers of an HSM that runs without a supervisor. The file alone doesn't suffice, because its edits need no approvals.
+    // A receiver must be missing from both the cluster's settings and hsm.json. The cluster's settings never list the
+    // receivers of an HSM that runs without a supervisor, and an edit of hsm.json needs no approvals.
     private async Task StopDeletedAsync()
     {
         var written = state.ReadSettingsAgain();
