@@ -42,8 +42,6 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     /// <summary>Returns why the stored passphrase does not unseal an HSM. Null if nothing has failed. Thread-safe.</summary>
     public string? FindFault(string hsm) => _faults.GetValueOrDefault(hsm);
 
-    internal bool HasEndedAttempt(string hsm) => _results.ContainsKey(hsm);
-
     /// <summary>Runs until it is cancelled. Without systemd there is nothing to do.</summary>
     public async Task RunAsync(CancellationToken stop)
     {

@@ -49,6 +49,9 @@ internal sealed class AnsweringMachine : IProgress<ProgressReport>, IHsmCommands
     /// <summary>False makes the product refuse when it asks the supervisor for a restart.</summary>
     public bool ReportsHsms { get; set; } = true;
 
+    /// <summary>The process id of all HSMs. The id 0 keeps the product from ending a process.</summary>
+    public int Pid { get; set; }
+
     /// <summary>Runs for each command of <c>strongroom-hsm</c>, and returns whether that succeeds.</summary>
     public Func<bool> OnCommand { get; set; } = () => false;
 
@@ -104,8 +107,11 @@ internal sealed class AnsweringMachine : IProgress<ProgressReport>, IHsmCommands
         _folder.Dispose();
     }
 
-    // The process id 0 keeps the product from ending a process.
-    private ChildReport[] ListChildren() => [.. _hsms.Where(_ => ReportsHsms).Select(hsm => new ChildReport(hsm.Name, ChildState.Running, 0, 1, ""))];
+    private ChildReport[] ListChildren()
+    {
+        var reported = _hsms.Where(_ => ReportsHsms);
+        return [.. reported.Select(hsm => new ChildReport(hsm.Name, ChildState.Running, Pid, 1, ""))];
+    }
 
     /// <summary>Each short pause ends at once, and counts as twenty seconds. Longer timers never fire.</summary>
     internal sealed class PollingClock : TimeProvider

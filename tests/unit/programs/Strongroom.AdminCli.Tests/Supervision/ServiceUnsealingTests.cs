@@ -139,9 +139,13 @@ public sealed class ServiceUnsealingTests
         try
         {
             await Waiting.UntilAsync(() => programs.Calls is not "");
-            hsm.Enter(HsmState.Blank);
+            hsm.Enter(HsmState.Active);
             await File.WriteAllTextAsync(done, "", Cancel);
-            await Waiting.UntilAsync(() => service.HasEndedAttempt(hsm.Name));
+
+            // A new process with a new root of trust gets a second attempt as soon as the first one has ended.
+            machine.Pid = int.MaxValue;
+            await File.WriteAllTextAsync(Path.Combine(hsm.Folder, "root.json"), """{"tag": "new"}""", Cancel);
+            await Waiting.UntilAsync(() => programs.Calls.Split('\n').Length > 1);
         }
         finally
         {
