@@ -77,6 +77,12 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             return Refused;
         }
 
+        // A resumed removal skips the HSMs of a leaving machine. Only their withdrawal replaces the cluster key.
+        if (after.Stage == ListedMachine.Leaving && before.Stage != ListedMachine.Leaving && HasHsm(before))
+        {
+            return Refused;
+        }
+
         bool isMarkedNow = isStolenNow || (after.IsBeingRemoved && !before.IsBeingRemoved);
         if (after.Stage == ListedMachine.Leaving || (isMarkedNow && after.Stage == before.Stage))
         {

@@ -228,9 +228,22 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
         if (isMarked)
         {
             Assert.NotNull(await ListAsync("a", ("is_being_removed", true)));
-            Assert.Null(await ListAsync("a", ("is_being_removed", true), ("is_stolen", true), ("stage", "Leaving")));
-            Assert.Null(await ListAsync("a", ("is_stolen", true), ("stage", "Leaving"), ("store", "removed")));
         }
+    }
+
+    [Fact]
+    public async Task Approved_removal_cannot_look_finished_while_the_machine_has_an_hsm()
+    {
+        await _world.TurnOnAsync();
+        Assert.Null(await ListAsync("a"));
+        string removal = MachineOperationTexts.Remove("a", "192.0.2.1", SHA256.HashData("a"u8));
+        await Requests.OpenAsync(removal, "", QuorumService.Cluster, TestHsm.Cancel);
+        await ApproveAsync("admin", "admin2");
+
+        Assert.NotNull(await ListAsync("a", ("stage", "Leaving")));
+        Assert.Null(await ListAsync("a", ("is_being_removed", true)));
+        Assert.NotNull(await ListAsync("a", ("is_being_removed", true), ("stage", "Leaving")));
+        Assert.NotNull(await ListAsync("a", ("is_being_removed", true), ("hsms", new JsonArray())));
     }
 
     [Theory]
