@@ -21,11 +21,18 @@ internal sealed class SessionTarget(HsmSession session, string user, Cancellatio
     public async Task<byte[]> ReadAsync(ulong handle, ulong type) =>
         (await session.GetAttributesAsync(handle, [type], cancel))[0].Value.GetValueOrDefault().ToArray();
 
-    public async Task<byte[]?> TryHmacSha256Async(ulong handle, byte[] data)
+    public async Task<byte[]?> TryMacAsync(ulong handle, ulong mechanism)
     {
+        // The signature would use up an approval.
+        if ((await session.Client.GetKeyInfoAsync(handle, cancel)).UseQuorum > 1)
+        {
+            return null;
+        }
+
         try
         {
-            return (await session.SignAsync(Mechanisms.Plain(Ckm.Sha256Hmac), handle, data, cancel)).ToArray();
+            var data = "strongroom key comparison"u8.ToArray();
+            return (await session.SignAsync(Mechanisms.Plain(mechanism), handle, data, cancel)).ToArray();
         }
         catch (HsmRefusedException refusal) when (refusal.Rv != Ckr.DeviceError)
         {

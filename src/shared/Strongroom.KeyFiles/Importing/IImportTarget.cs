@@ -13,8 +13,8 @@ public interface IImportTarget
 
     Task<byte[]> ReadAsync(ulong handle, ulong type);
 
-    /// <summary>Returns null if the key may not sign. Only targets that import secret keys need this.</summary>
-    Task<byte[]?> TryHmacSha256Async(ulong handle, byte[] data) => Task.FromResult<byte[]?>(null);
+    /// <summary>Signs a constant. Null if the key may not sign. Only imports of secret keys need this.</summary>
+    Task<byte[]?> TryMacAsync(ulong handle, ulong mechanism) => Task.FromResult<byte[]?>(null);
 
     /// <summary>Sends a key to the HSM in wrapped form.</summary>
     Task<ulong> ImportAsync(ClearKey key, WireAttribute[] attributes);

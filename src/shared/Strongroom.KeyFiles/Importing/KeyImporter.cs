@@ -159,22 +159,27 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         );
     }
 
-    // Returns a stored token key with the same value and all required attributes, or null. A check value has only
-    // 3 bytes, so it counts only among the few keys with the wanted label.
+    // Returns a stored token key with the same value and all required attributes, or null.
+    // It compares MACs, because a check value has only 3 bytes.
     private async Task<ulong?> FindSecretKeyAsync(ImportTemplate wanted)
     {
-        if (!wanted.IsOfTokenKey)
+        if (!wanted.IsOfTokenKey || key.Type is not (Ckk.Aes or Ckk.GenericSecret))
         {
             return null;
         }
 
-        WireAttribute[] names = [Number(Cka.Class, key.Class), wanted[Cka.Token], .. _typeAndValues];
-        WireAttribute[] length = key.Type == Ckk.Des3 ? [] : [Number(Cka.ValueLen, (ulong)key.Bytes.Length)];
-        foreach (var stored in await target.FindAsync(new ImportTemplate(wanted.Required, [.. names, .. length]).All))
+        var mechanism = key.Type == Ckk.Aes ? Ckm.AesCmac : Ckm.Sha256Hmac;
+        var length = Number(Cka.ValueLen, (ulong)key.Bytes.Length);
+        WireAttribute[] names = [Number(Cka.Class, key.Class), wanted[Cka.Token], .. _typeAndValues, length];
+        foreach (var stored in await target.FindAsync(new ImportTemplate(wanted.Required, names).All))
         {
-            // The HSM has no check values for generic secrets.
-            var isGeneric = key.Type == Ckk.GenericSecret;
-            if (isGeneric ? await HasSameMacAsync(stored) : await HasSameCheckValueAsync(stored, wanted))
+            if (await target.TryMacAsync(stored, mechanism) is not { } ofStored)
+            {
+                continue;
+            }
+
+            var own = await TryOwnMacAsync(mechanism);
+            if (CryptographicOperations.FixedTimeEquals(ofStored, own))
             {
                 return stored;
             }
@@ -183,26 +188,14 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         return null;
     }
 
-    private async Task<bool> HasSameMacAsync(ulong stored)
+    // The HSM computes the new key's MAC with a session key.
+    private async Task<byte[]?> TryOwnMacAsync(ulong mechanism)
     {
-        var data = "strongroom key comparison"u8.ToArray();
-        var mac = await target.TryHmacSha256Async(stored, data);
-        return mac is not null && CryptographicOperations.FixedTimeEquals(mac, HMACSHA256.HashData(key.Bytes, data));
-    }
-
-    // The HSM computes the check value of the new key from a session key.
-    private async Task<bool> HasSameCheckValueAsync(ulong stored, ImportTemplate wanted)
-    {
-        if (await target.ReadAsync(stored, Cka.CheckValue) is not [_, ..] checkValue)
-        {
-            return false;
-        }
-
-        WireAttribute[] ofSession = [Flag(Cka.Token, false), Flag(Cka.Extractable, false)];
-        var probe = await ImportAsync(wanted with { Required = ofSession });
-        var ofProbe = await target.ReadAsync(probe, Cka.CheckValue);
+        WireAttribute[] ofSession = [Flag(Cka.Token, false), Flag(Cka.Extractable, false), Flag(Cka.Sign, true)];
+        var probe = await ImportAsync(new(ofSession, []));
+        var mac = await target.TryMacAsync(probe, mechanism);
         await target.DestroyAsync(probe);
-        return ofProbe.SequenceEqual(checkValue);
+        return mac;
     }
 
     private async Task<string> ReadLabelAsync(ulong handle) => System.Text.Encoding.UTF8.GetString(await target.ReadAsync(handle, Cka.Label));

@@ -81,7 +81,7 @@ public sealed class KeyImporterTests
 
         public List<ulong> Destroyed { get; } = [];
 
-        /// <summary>False: keys have no check values, and may not sign.</summary>
+        /// <summary>False: keys may not sign.</summary>
         public bool CanCompare { get; init; } = true;
 
         public Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] query)
@@ -95,15 +95,13 @@ public sealed class KeyImporterTests
 
         public Task<byte[]> ReadAsync(ulong handle, ulong type) => Task.FromResult(Read(handle, type));
 
-        public Task<byte[]?> TryHmacSha256Async(ulong handle, byte[] data) =>
-            Task.FromResult(CanCompare ? HMACSHA256.HashData(Read(handle, Cka.Value), data) : null);
+        public Task<byte[]?> TryMacAsync(ulong handle, ulong mechanism) => Task.FromResult(CanCompare ? SHA256.HashData(Read(handle, Cka.Value)) : null);
 
         public Task<ulong> ImportAsync(ClearKey key, WireAttribute[] attributes)
         {
             var value = key.Bytes.ToArray();
-            var checkValue = CanCompare && key.Type == Ckk.Aes ? SHA256.HashData(value)[..3] : [];
             var length = new WireAttribute(Cka.ValueLen, BitConverter.GetBytes((ulong)value.Length));
-            return CreateAsync([.. attributes, new(Cka.Value, value), new(Cka.CheckValue, checkValue), length]);
+            return CreateAsync([.. attributes, new(Cka.Value, value), length]);
         }
 
         public Task<ulong> CreateAsync(WireAttribute[] attributes)
