@@ -77,7 +77,9 @@ internal sealed class CopyReconciler(
         }
 
         // Earlier servers don't note that they have served a secret.
-        var withReads = servers.AnyIsBefore(new(0, 11, 0)) ? VaultSecret.AssumeRead(stored.Records) : stored.Records;
+        // This commit would end the stage Recovered, in which a newer copy can still replace the records.
+        var mayMissReads = servers.AnyIsBefore(new(0, 11, 0)) && stored.Head?.Stage == DeploymentStage.Complete;
+        var withReads = mayMissReads ? VaultSecret.AssumeRead(stored.Records) : stored.Records;
         if (withReads != stored.Records)
         {
             await _writer.CommitAsync(stored, stored.Records.WritesTo(withReads), cancel);
