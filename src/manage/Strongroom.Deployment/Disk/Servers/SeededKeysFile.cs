@@ -15,9 +15,11 @@ internal sealed class SeededKeysFile(Layout layout) : SharedSetting("seeded-hsm-
 
     public static void Add(Layout layout, IEnumerable<string> labels) => Replace(layout, Read(layout).Union(labels));
 
+    public override string ConflictRemedy => "Copy the lines of all machines' files into the file on each machine.";
+
     public override JsonNode? Read()
     {
-        var labels = Read(layout);
+        var labels = Read(layout).Order(StringComparer.Ordinal).Distinct().ToArray();
         return labels is [] ? null : new JsonArray([.. labels.Select(label => JsonValue.Create(label))]);
     }
 
