@@ -54,7 +54,7 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
     public void Remember(SharedSetting setting, SharedValue? value, DateTime? written)
     {
         var common = ReadCommon();
-        var json = setting.Name == DeletedReceivers.Setting ? value?.Json : null;
+        var json = setting.Name == ReceiverChanges.Setting ? value?.Json : null;
         common[KeyOf(setting)] = new(SharedValue.HashOf(value?.Json), value?.Revision ?? 0, written) { Json = json };
         common.Remove(RefusalKeyOf(setting));
         WriteCommon(common);

@@ -12,9 +12,8 @@ namespace Strongroom.Deployment.Procedures.Jobs;
 /// <summary>The job of <c>strongroom audit receiver create</c>. Its arguments are an element of "audit.forward" in hsm.json, with the CA's certificate in place of its path.</summary>
 public static class ReceiverJob
 {
-    private const int MaxReceivers = 8;
-
-    private const string Setting = DeletedReceivers.Setting;
+    private const int MaxReceivers = ReceiverChanges.MaxReceivers;
+    private const string Setting = ReceiverChanges.Setting;
 
     /// <param name="to">HOST:PORT for syslog, or a URL for OTLP.</param>
     /// <param name="authorityFile">The receiver's CA. If null, each machine uses its own CAs.</param>
@@ -146,14 +145,14 @@ public static class ReceiverJob
 
     private static SharedValue WithoutReceiver(SharedValue? stored, string name)
     {
-        var receivers = DeletedReceivers.ReceiversIn(stored?.Json);
+        var receivers = ReceiverChanges.ReceiversIn(stored?.Json);
         var receiver = Array.Find(receivers, candidate => (string?)candidate["name"] == name);
         if (receiver is null)
         {
             throw new RefusalException($"The cluster has no receiver named {name}.");
         }
 
-        var json = SharedValue.JsonOf(DeletedReceivers.Remove(stored!.Json, [receiver]));
+        var json = SharedValue.JsonOf(new ReceiverChanges(Deleted: [receiver], Added: []).ApplyTo(stored!.Json));
         return SharedValue.After(stored, known: 0, isNew: true, Setting, json);
     }
 

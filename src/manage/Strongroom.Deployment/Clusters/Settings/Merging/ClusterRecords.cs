@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Records;
@@ -19,6 +20,9 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
 
     // An HSM that hangs holds up each caller for seconds, and an HSM of release 0.1 logs each refusal.
     private static readonly TimeSpan PauseAfterSilence = TimeSpan.FromSeconds(10);
+
+    // When each HSM last failed to report its settings. Any thread writes and reads it.
+    private readonly ConcurrentDictionary<HsmId, long> _failedReports = [];
 
     private volatile Snapshot? _snapshot;
     private volatile Failure? _failure;
@@ -99,12 +103,19 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
 
     private SettingsReport? TryReadSettings(HsmRecord hsm)
     {
+        var time = TimeProvider.System;
+        if (_failedReports.TryGetValue(hsm.Id, out var failedAt) && time.GetElapsedTime(failedAt) < PauseAfterSilence)
+        {
+            return null;
+        }
+
         try
         {
             return Call(hsm, control => ClusterControl.ReadReportAsync(control, CancellationToken.None)).Settings;
         }
         catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException)
         {
+            _failedReports[hsm.Id] = time.GetTimestamp();
             return null;
         }
     }

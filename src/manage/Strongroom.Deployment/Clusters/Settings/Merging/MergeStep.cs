@@ -15,8 +15,8 @@ internal enum MergeStep
     /// <summary>The record replaces this machine's copy.</summary>
     Follow,
 
-    /// <summary>This machine's copy loses the <see cref="DeletedReceivers"/>, and keeps its pending edit.</summary>
-    FollowDeletions,
+    /// <summary>This machine's copy gets the <see cref="ReceiverChanges"/>, and keeps its pending edit.</summary>
+    FollowReceivers,
 
     /// <summary>The copies were changed independently, so neither replaces the other.</summary>
     Conflict,

@@ -177,7 +177,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                 ),
                 MergeStep.Commit when isLate => Pending($"the edit of {setting.Title} is not committed for all machines yet", hint),
                 MergeStep.Follow when isLate => Pending($"{setting.Title} does not have the cluster's value yet", hint),
-                MergeStep.FollowDeletions when isLate => Pending($"{setting.Title} still has a deleted receiver", hint),
+                MergeStep.FollowReceivers when isLate => Pending($"{setting.Title} has outdated receivers", hint),
                 _ when store.Files.CommonOf(setting)?.Written is { } written && setting.RestartFor(written) is { } command => Pending(
                     $"{setting.Title} has got the cluster's value, which is not in effect yet",
                     $"Run: {command}"
@@ -206,13 +206,13 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         var isLeftOut = isRestored && ownJson is null && shared?.Json is not null && setting.IsLeftOutOfTrials && store.Files.IsTrial;
         var context = new MergeContext(setting.IsEssential, isRestored, setting.IsRestoredAsFile, isLeftOut);
         var step = SettingRules.Decide(ownJson, shared, common, context);
-        if (step is MergeStep.Commit or MergeStep.Conflict && DeletedReceivers.Find(common, shared) is not [])
+        if (step is MergeStep.Commit or MergeStep.Conflict && ReceiverChanges.Find(common, shared) is not null)
         {
-            return (MergeStep.FollowDeletions, ownJson);
+            return (MergeStep.FollowReceivers, ownJson);
         }
 
         // Release 0.10.0 has stored only the hash of the common value.
-        var lacksJson = setting.Name == DeletedReceivers.Setting && common is { Hash: not null, Json: null };
+        var lacksJson = setting.Name == ReceiverChanges.Setting && common is { Hash: not null, Json: null };
         return (step == MergeStep.None && lacksJson ? MergeStep.Remember : step, ownJson);
 
         JsonNode? ReadOwn()
@@ -247,11 +247,11 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                 setting.Write(shared!.Json is null ? null : JsonNode.Parse(shared.Json));
                 store.Files.Remember(setting, shared, DateTime.UtcNow); // It is compared with the times of files.
                 return true;
-            // The common value loses the receivers too, so that the edit stays the only difference from it.
-            case MergeStep.FollowDeletions:
-                var deleted = DeletedReceivers.Find(common, shared);
-                var commonJson = SharedValue.JsonOf(DeletedReceivers.Remove(common!.Json, deleted));
-                setting.Write(DeletedReceivers.Remove(ownJson, deleted));
+            // The common value changes too, so that the edit stays the only difference from it.
+            case MergeStep.FollowReceivers:
+                var changes = ReceiverChanges.Find(common, shared)!;
+                var commonJson = SharedValue.JsonOf(changes.ApplyTo(common!.Json));
+                setting.Write(changes.ApplyTo(ownJson));
                 store.Files.Remember(setting, shared! with { Json = commonJson }, DateTime.UtcNow);
                 return true;
             // An edit waits for its check, except after a restore. A restored HSM checks it when it is accepted.

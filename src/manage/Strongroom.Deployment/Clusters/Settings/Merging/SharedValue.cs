@@ -56,7 +56,7 @@ internal sealed record CommonValue(string? Hash, long Revision, DateTime? Writte
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Request { get; init; }
 
-    /// <summary>The value itself, only for <see cref="DeletedReceivers"/>. Other settings can contain keys.</summary>
+    /// <summary>The value itself, only for <see cref="ReceiverChanges"/>. Other settings can contain keys.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Json { get; init; }
 }

@@ -6,7 +6,7 @@ using Strongroom.Files;
 namespace Strongroom.Manage.Tests.Deployment.Clusters.Settings.Merging;
 
 /// <summary>The cluster's audit settings change while machine A has a pending edit of them.</summary>
-public sealed class DeletedReceiversTests(TestHsm hsm) : TwoMachines(hsm)
+public sealed class ReceiverChangesTests(TestHsm hsm) : TwoMachines(hsm)
 {
     // Each receiver is two letters: its name and its address.
     [Theory]
@@ -15,9 +15,14 @@ public sealed class DeletedReceiversTests(TestHsm hsm) : TwoMachines(hsm)
     [InlineData("ax bx", "ax bx", "bx", "bx", "not in effect")]
     [InlineData("ax by", "ax cz", "by", "cz", "not in effect")]
     [InlineData("ax", "ay", "", "ay", "not in effect")]
-    [InlineData("ax", "ax", "by", "", "differs")]
-    [InlineData("ax", "ax", "bx", "ax", "differs")]
-    public void File_loses_only_deleted_receivers(string common, string edit, string shared, string kept, string text)
+    [InlineData("ax", "ax", "by", "by", "not in effect")]
+    [InlineData("ax", "ax", "bx", "bx", "not in effect")]
+    [InlineData("ax", "ax", "ay", "ay", "not in effect")]
+    [InlineData("", "", "ax", "ax", "not in effect")]
+    [InlineData("ax", "ax by", "ax bz", "ax by", "not in effect")]
+    [InlineData("ax", "ax bx cx dx ex fx gx hx", "ax iy", "ax bx cx dx ex fx gx hx", "not in effect")]
+    [InlineData("by", "by", "ax by", "by ax", "differs")]
+    public void File_follows_only_the_receivers(string common, string edit, string shared, string kept, string text)
     {
         Share(common);
         A.Update();

@@ -1,0 +1,64 @@
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Disk.Clusters;
+
+namespace Strongroom.Deployment.Clusters.Settings.Merging;
+
+/// <summary>
+/// The receivers that the cluster has deleted and added since a machine's last merge. A file with a pending edit does
+/// not follow the cluster's value, but it must follow these changes.
+/// </summary>
+internal sealed record ReceiverChanges(JsonNode[] Deleted, JsonNode[] Added)
+{
+    public const string Setting = "hsm/" + InheritedSettings.Audit;
+    public const int MaxReceivers = 8;
+
+    /// <summary>Returns null if there are no changes, or if they are unknown.</summary>
+    public static ReceiverChanges? Find(CommonValue? common, SharedValue? shared)
+    {
+        if (common is null || shared is not { Name: Setting } || shared.Revision <= common.Revision)
+        {
+            return null;
+        }
+
+        // Release 0.10.0 has stored only the hash of the common value.
+        if (common is { Hash: not null, Json: null })
+        {
+            return null;
+        }
+
+        var before = ReceiversIn(common.Json);
+        var after = ReceiversIn(shared.Json);
+        var changes = new ReceiverChanges(Except(before, after), Except(after, before));
+        return changes is { Deleted: [], Added: [] } ? null : changes;
+    }
+
+    public static JsonNode[] ReceiversIn(string? json)
+    {
+        var receivers = JsonNode.Parse(json ?? "{}")?["forward"] as JsonArray ?? [];
+        return [.. receivers.OfType<JsonObject>()];
+    }
+
+    /// <summary>Returns the changed audit settings. They stay valid: a receiver needs a free name and room.</summary>
+    public JsonNode? ApplyTo(string? json)
+    {
+        var receivers = Except(ReceiversIn(json), Deleted);
+        var added = Added.ExceptBy(receivers.Select(NameOf), NameOf).Take(MaxReceivers - receivers.Length);
+        JsonArray forward = [.. receivers.Concat(added).Select(receiver => receiver.DeepClone())];
+        var audit = JsonNode.Parse(json ?? "{}")!.AsObject();
+        audit["forward"] = forward;
+
+        // Leave out what is empty, as HsmSetting.Read does. Otherwise no machine's file would equal the record.
+        if (forward.Count == 0)
+        {
+            audit.Remove("forward");
+        }
+
+        return audit.Count > 0 ? audit : null;
+    }
+
+    private static JsonNode[] Except(JsonNode[] all, JsonNode[] others) => Array.FindAll(all, one => !others.Any(other => KeyOf(other) == KeyOf(one)));
+
+    private static string? NameOf(JsonNode one) => (string?)one["name"];
+
+    private static (string? Name, string? To) KeyOf(JsonNode one) => (NameOf(one), (string?)one["to"]);
+}
