@@ -11,25 +11,18 @@ namespace Strongroom.HsmHost.AuditForwarding;
 /// there after a restart. Without this file, all events are sent again.
 /// </summary>
 /// <param name="Opened">When the segment was begun. It distinguishes two segments with the same number. Null in the files of 0.9.0.</param>
-internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOffset? Opened = null)
+/// <param name="To">The receiver's address. Null in the files of 0.10.0.</param>
+internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOffset? Opened = null, string? To = null)
 {
     public static string FileOf(StateDirectory state, ForwardSettings receiver) => state.File($"audit-forward-{receiver.Name}.json");
 
-    /// <summary>Deletes the positions of former receivers, because new ones can get their names.</summary>
-    public static void DeleteUnused(StateDirectory state)
-    {
-        var used = state.Hsm.Audit.Forward.Select(receiver => FileOf(state, receiver));
-        foreach (var file in Directory.GetFiles(state.Path, "audit-forward-*.json").Except(used))
-        {
-            File.Delete(file);
-        }
-    }
-
-    public static ForwardPosition Read(string path)
+    /// <summary>A position for another address does not count, because a new receiver can get an old name.</summary>
+    public static ForwardPosition Read(string path, string to)
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(path), HsmJson.Default.ForwardPosition) ?? new(0, 0);
+            var saved = JsonSerializer.Deserialize(File.ReadAllBytes(path), HsmJson.Default.ForwardPosition);
+            return saved is not null && (saved.To ?? to) == to ? saved : new(0, 0);
         }
         catch (Exception e) when (e is IOException or JsonException or UnauthorizedAccessException)
         {

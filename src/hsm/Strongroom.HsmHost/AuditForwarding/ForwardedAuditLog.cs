@@ -9,6 +9,7 @@ namespace Strongroom.HsmHost.AuditForwarding;
 internal sealed class ForwardedAuditLog : IForwardedLog
 {
     private readonly string _positionFile;
+    private readonly string _to;
     private readonly IAuditFeed _feed;
     private AuditFollower? _follower;
     private AuditEntry? _newestEntry;
@@ -19,10 +20,11 @@ internal sealed class ForwardedAuditLog : IForwardedLog
     private volatile ForwardPosition _reached;
     private ulong _sent;
 
-    public ForwardedAuditLog(IAuditFeed feed, string positionFile)
+    public ForwardedAuditLog(IAuditFeed feed, string positionFile, string to)
     {
         _positionFile = positionFile;
-        _savedPosition = ForwardPosition.Read(positionFile);
+        _to = to;
+        _savedPosition = ForwardPosition.Read(positionFile, to);
         _reached = _savedPosition;
         _feed = feed;
     }
@@ -75,7 +77,7 @@ internal sealed class ForwardedAuditLog : IForwardedLog
     {
         if (_newestEntry is { } entry)
         {
-            _reached = new(entry.Log.Segment, entry.Event.Sequence, entry.Log.Time);
+            _reached = new(entry.Log.Segment, entry.Event.Sequence, entry.Log.Time, _to);
         }
 
         Volatile.Write(ref _sent, _readEvents);

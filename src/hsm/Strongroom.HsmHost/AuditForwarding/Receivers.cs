@@ -25,7 +25,6 @@ internal sealed class Receivers : IAsyncDisposable
         _folder = folder;
         _module = module;
         _logger = loggers.CreateLogger("Strongroom.Forwarding");
-        ForwardPosition.DeleteUnused(state);
         foreach (var settings in state.Hsm.Audit.Forward)
         {
             Start(settings);
@@ -39,7 +38,8 @@ internal sealed class Receivers : IAsyncDisposable
 
     public void Start(ForwardSettings settings)
     {
-        var log = new ForwardedAuditLog(new LocalFeed(_module, _folder), ForwardPosition.FileOf(_state, settings));
+        var feed = new LocalFeed(_module, _folder);
+        var log = new ForwardedAuditLog(feed, ForwardPosition.FileOf(_state, settings), settings.To);
         var destination = settings.Connect(("strongroom-hsm", Product.Version));
         var forwarder = new Forwarder(settings.Name, destination, log, text => Log.Forwarding(_logger, text), TimeProvider.System)
         {

@@ -254,7 +254,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             identity.Cluster.Value,
             state.Hsm.Hsm,
             clock,
-            receiver => ForwardPosition.Read(ForwardPosition.FileOf(state, receiver)).Sequence,
+            receiver => ForwardPosition.Read(ForwardPosition.FileOf(state, receiver), receiver.To).Sequence,
             Notice
         );
         var epochKeys = new EpochKeys(state, root, hardware, identity);

@@ -5,21 +5,9 @@ using Strongroom.AuditReceivers;
 namespace Strongroom.Deployment.Disk.Servers;
 
 /// <summary>Says who receives the trail, and how much of it one receiver has.</summary>
-internal sealed class ForwardingFiles(string folder, string name)
+internal sealed class ForwardingFiles(string folder, string name, string to)
 {
-    private const string Prefix = "forwarded-";
-
-    private readonly string _position = Path.Combine(folder, Prefix + name);
-
-    public static void DeletePositionsExcept(string folder, IEnumerable<string> names)
-    {
-        // A file with an extension is a draft that a forwarder is writing.
-        var positions = IfPresent.ListFiles(folder, Prefix + "*").Where(file => !Path.HasExtension(file));
-        foreach (var file in positions.ExceptBy(names.Select(kept => Prefix + kept), Path.GetFileName))
-        {
-            File.Delete(file);
-        }
-    }
+    private readonly string _position = Path.Combine(folder, $"forwarded-{name}");
 
     public static List<ForwardSettings> ReadReceivers(Layout layout, HsmRecord hsm) => Read(layout, hsm, onlyWithCalls: true);
 
@@ -59,8 +47,11 @@ internal sealed class ForwardingFiles(string folder, string name)
     /// <remarks>Bytes counts what was sent. Ending is the end of the last line that was sent, in hex.</remarks>
     public (string Part, long Bytes, string Ending) ReadPosition()
     {
-        var words = IfPresent.ReadText(_position)?.Split(' ') ?? [];
-        if (words.Length < 2 || !long.TryParse(words[1], out var bytes))
+        var words = IfPresent.ReadText(_position)?.Split(' ', 4) ?? [];
+
+        // A new receiver can get an old name. The files of release 0.10.0 lack the address.
+        var hasOtherAddress = words.Length == 4 && words[3] != to;
+        if (hasOtherAddress || words.Length < 2 || !long.TryParse(words[1], out var bytes))
         {
             return ("", 0, "");
         }
@@ -69,5 +60,5 @@ internal sealed class ForwardingFiles(string folder, string name)
     }
 
     public void WritePosition(string part, long bytes, string ending) =>
-        PrivateFile.Write(_position, string.Create(CultureInfo.InvariantCulture, $"{part} {bytes} {ending}"));
+        PrivateFile.Write(_position, string.Create(CultureInfo.InvariantCulture, $"{part} {bytes} {ending} {to}"));
 }

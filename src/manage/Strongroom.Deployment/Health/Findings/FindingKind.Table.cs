@@ -35,7 +35,11 @@ public sealed partial record FindingKind
     public static FindingKind ClockWrong { get; } =
         Fault("clock-wrong", "The machine's clock is wrong.", "Correct the wrong clock, for example with NTP.", stops: Calls.Aws | Calls.Xks);
     public static FindingKind DeletionsDelayed { get; } =
-        Note("deletions-delayed", "Keys, backups and logs will be deleted later than scheduled.", "If the clock is wrong, correct it. Otherwise, there is nothing to do.");
+        Note(
+            "deletions-delayed",
+            "Keys, backups and logs will be deleted later than scheduled.",
+            "If the clock is wrong, correct it. Otherwise, there is nothing to do."
+        );
     public static FindingKind NoSupervisor { get; } =
         Fault("no-supervisor", "No supervisor runs, so a failed HSM would stay down.", "Start the service, or run `strongroom up`.");
     public static FindingKind SupervisorSilent { get; } =
@@ -56,7 +60,11 @@ public sealed partial record FindingKind
     public static FindingKind ProgramMissing { get; } =
         Warning("program-missing", "The deployment points to programs that no longer exist.", "Run `strongroom up`.");
     public static FindingKind HostUnfit { get; } =
-        Fault("host-unfit", "An HSM would fail to start on this machine.", "Raise the limit for locked memory, or free the ports, as `strongroom doctor` says.");
+        Fault(
+            "host-unfit",
+            "An HSM would fail to start on this machine.",
+            "Raise the limit for locked memory, or free the ports, as `strongroom doctor` says."
+        );
     public static FindingKind HostAdvice { get; } =
         Advice("host-advice", "The machine lacks a tool, a time service or a safer setting.", "Follow the printed advice.");
     public static FindingKind DevelopmentMode { get; } =

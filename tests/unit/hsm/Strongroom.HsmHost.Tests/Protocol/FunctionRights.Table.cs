@@ -50,7 +50,12 @@ internal static class FunctionRights
             RenewTrustAnchor
         ),
         // Functions that need only one admin.
-        Alone(Permission.RequestCertificate, "they return only a signing request, and InstallCertificate needs the approvals", RequestCertificate, RequestNextKey),
+        Alone(
+            Permission.RequestCertificate,
+            "they return only a signing request, and InstallCertificate needs the approvals",
+            RequestCertificate,
+            RequestNextKey
+        ),
         Alone(Permission.SetQuorumTimeouts, "with too short a timeout, admins could never approve a longer one", SetQuorumTimeouts),
         Alone(
             Permission.GenerateAdminTokens,

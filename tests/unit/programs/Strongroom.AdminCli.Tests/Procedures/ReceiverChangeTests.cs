@@ -69,14 +69,15 @@ public sealed class ReceiverChangeTests
             var position = Path.Combine(_machine.Layout.Hsm(_machine.Hsms[0].Id), "audit-forward-siem.json");
             await CreateAsync();
             await Waiting.UntilAsync(() => File.Exists(position));
-            var saved = await File.ReadAllBytesAsync(position, Cancel);
+            var saved = await File.ReadAllTextAsync(position, Cancel);
             await DeleteAsync();
             await Waiting.UntilAsync(() => !File.Exists(position));
             if (missesDeletion)
             {
-                // An HSM that is stopped during the deletion still has the position at its next start.
+                // An HSM that is stopped during the deletion keeps the position, with the old address.
                 await _machine.DisposeAsync();
-                await File.WriteAllBytesAsync(position, saved, Cancel);
+                var ofOldAddress = saved.Replace(_url, "https://old.test/v1/logs", StringComparison.Ordinal);
+                await File.WriteAllTextAsync(position, ofOldAddress, Cancel);
                 await _machine.StartAsync();
                 await Waiting.UntilAsync(IsServingAsync);
             }

@@ -8,14 +8,13 @@ using Strongroom.Trail;
 namespace Strongroom.Deployment.Servers.Trail.Delivering;
 
 /// <summary>The trail for one receiver, with its signed heads. If calls can't be read, the receiver gets a record that reports the gap.</summary>
-internal sealed class ForwardedTrail(string folder, string machine, string receiver, TimeProvider time) : IForwardedLog
+internal sealed class ForwardedTrail(string folder, string machine, ForwardingFiles files, TimeProvider time) : IForwardedLog
 {
     private const int MaxBatchBytes = 1 << 20;
 
     // A line ends with its value of the hash chain, so this many bytes identify it.
     private const int EndingBytes = 16;
 
-    private readonly ForwardingFiles _files = new(folder, receiver);
     private readonly List<ForwardedMessage> _batch = [];
 
     // The part that is being read stays open between batches, because a compressed file can only be read from its start.
@@ -60,7 +59,7 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
 
         // After a power failure, the position must not be beyond the part's end.
         Array.Find(TrailPart.In(folder), part => part.Name == position.Part.Name)?.Sync();
-        _files.WritePosition(position.Part.Name, position.Bytes, position.Ending);
+        files.WritePosition(position.Part.Name, position.Bytes, position.Ending);
         _saved = position;
     }
 
@@ -95,7 +94,7 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
 
     private Position? ReadSavedPosition()
     {
-        var (name, bytes, ending) = _files.ReadPosition();
+        var (name, bytes, ending) = files.ReadPosition();
         return TrailPart.Parse(Path.Combine(folder, $"{name}.jsonl")) is { } part ? new(part, bytes, ending) : null;
     }
 

@@ -11,9 +11,6 @@ internal sealed class TrailReceivers(Layout layout, ILogger log, TimeProvider ti
 {
     private readonly ConcurrentDictionary<(ForwardSettings Settings, string Folder), Forwarder> _running = [];
 
-    // The receivers of the last update. Null before the first update.
-    private (string Name, string To)[]? _known;
-
     public IEnumerable<ReportedFinding> Findings => _running.Values.OrderBy(forwarder => forwarder.Name, StringComparer.Ordinal).SelectMany(FindingsOf);
 
     /// <summary>Starts and stops forwarders, as the settings of this machine's HSMs ask.</summary>
@@ -28,13 +25,12 @@ internal sealed class TrailReceivers(Layout layout, ILogger log, TimeProvider ti
             .Select(settings => (settings, folder))
             .ToArray();
         await StopAsync(_running.Keys.Except(wanted));
-        DeleteUnusedPositions(folder, [.. wanted.Select(receiver => (receiver.settings.Name, receiver.settings.To))]);
         foreach (var (settings, _) in wanted.Except(_running.Keys))
         {
             _running[(settings, folder)] = new(
                 settings.Name,
                 settings.Connect(("strongroom", InstalledPrograms.Version)),
-                new ForwardedTrail(folder, machine(), settings.Name, time),
+                new ForwardedTrail(folder, machine(), new(folder, settings.Name, settings.To), time),
                 log.ForwardingCalls,
                 TimeProvider.System
             );
@@ -55,19 +51,6 @@ internal sealed class TrailReceivers(Layout layout, ILogger log, TimeProvider ti
         {
             yield return new(FindingKind.ReceiverRejecting.Code, forwarder.Name, $"the receiver {forwarder.Name} has rejected records of the trail");
         }
-    }
-
-    // A new receiver must get the whole trail, even if it has the name of a deleted one.
-    private void DeleteUnusedPositions(string folder, (string Name, string To)[] wanted)
-    {
-        if (_known is not null && _known.SequenceEqual(wanted))
-        {
-            return;
-        }
-
-        var continuing = wanted.Intersect(_known ?? wanted);
-        ForwardingFiles.DeletePositionsExcept(folder, continuing.Select(receiver => receiver.Name));
-        _known = wanted;
     }
 
     private async Task StopAsync(IEnumerable<(ForwardSettings, string)> receivers)

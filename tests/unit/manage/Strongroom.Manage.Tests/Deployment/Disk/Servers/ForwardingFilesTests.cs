@@ -28,16 +28,19 @@ public sealed class ForwardingFilesTests : EmptyDeployment
 
     [Theory]
     [InlineData("part 12", "part", 12L)]
+    [InlineData("part 12  x.test:1", "part", 12L)]
+    [InlineData("part 12  y.test:1", "", 0L)]
     [InlineData("part x", "", 0L)]
     [InlineData("part", "", 0L)]
     public void Position_is_read_from_the_file_of_its_receiver_unless_that_is_damaged(string text, string part, long bytes)
     {
-        new ForwardingFiles(Layout.Root, "a").WritePosition("first", 7, "end");
+        new ForwardingFiles(Layout.Root, "a", "x.test:1").WritePosition("first", 7, "end");
         Put("forwarded-b", text);
 
-        Assert.Equal(("first", 7L, "end"), new ForwardingFiles(Layout.Root, "a").ReadPosition());
-        Assert.Equal((part, bytes, ""), new ForwardingFiles(Layout.Root, "b").ReadPosition());
-        Assert.Equal(("", 0L, ""), new ForwardingFiles(Layout.Root, "c").ReadPosition());
+        Assert.Equal(("first", 7L, "end"), new ForwardingFiles(Layout.Root, "a", "x.test:1").ReadPosition());
+        Assert.Equal((part, bytes, ""), new ForwardingFiles(Layout.Root, "b", "x.test:1").ReadPosition());
+        Assert.Equal(("", 0L, ""), new ForwardingFiles(Layout.Root, "a", "y.test:1").ReadPosition());
+        Assert.Equal(("", 0L, ""), new ForwardingFiles(Layout.Root, "c", "x.test:1").ReadPosition());
     }
 
     [Fact]

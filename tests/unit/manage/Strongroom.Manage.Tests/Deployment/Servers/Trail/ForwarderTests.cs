@@ -168,7 +168,8 @@ public sealed class ForwarderTests : IDisposable
         }
     }
 
-    private Forwarder Create() => new("siem", new Receiver(this), new ForwardedTrail(Folder, "a", "siem", _clock), _reports.Add, _clock);
+    private Forwarder Create() =>
+        new("siem", new Receiver(this), new ForwardedTrail(Folder, "a", new(Folder, "siem", "siem.test:1"), _clock), _reports.Add, _clock);
 
     private async Task ForwardAsync()
     {

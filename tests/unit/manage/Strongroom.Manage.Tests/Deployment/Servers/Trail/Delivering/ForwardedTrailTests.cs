@@ -144,7 +144,7 @@ public sealed class ForwardedTrailTests : IDisposable
         gzip.Write(Encoding.UTF8.GetBytes(text));
     }
 
-    private ForwardedTrail Open(string receiver = "siem") => new(_folder.Path, "machine", receiver, _clock);
+    private ForwardedTrail Open(string receiver = "siem") => new(_folder.Path, "machine", new(_folder.Path, receiver, "siem.test:1"), _clock);
 
     private void Write(string part, params string[] lines) => File.WriteAllLines(_folder[$"2030-01-01.{part}"], lines);
 }

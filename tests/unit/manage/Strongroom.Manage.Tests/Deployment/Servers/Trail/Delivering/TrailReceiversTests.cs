@@ -43,41 +43,6 @@ public sealed class TrailReceiversTests
         }
     }
 
-    // Each letter is one update. s: the same receiver, o: its name with another address, -: no receiver.
-    [Theory]
-    [InlineData("ss", true)]
-    [InlineData("s-s", false)]
-    [InlineData("-s", false)]
-    [InlineData("so", false)]
-    public async Task Position_is_kept_only_while_its_receiver_exists(string updates, bool isKept)
-    {
-        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        using var other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        Array.ForEach([closed, other], socket => socket.Bind(new IPEndPoint(IPAddress.Loopback, 0)));
-        using var machine = new MachineFolder();
-        var hsm = machine.AddHsm(json: "{}");
-        var folder = Directory.CreateDirectory(new TrailFolders(machine.Layout).Own).FullName;
-        var files = new ForwardingFiles(folder, "siem");
-        files.WritePosition("2030-01-01.0001", 7, "end");
-        var receivers = new TrailReceivers(machine.Layout, NullLogger.Instance, TimeProvider.System);
-        try
-        {
-            foreach (var update in updates)
-            {
-                var address = update == 'o' ? other.LocalEndPoint : closed.LocalEndPoint;
-                var json = $$"""{"audit":{"forward":[{"name":"siem","to":"{{address}}","calls":true}] } }""";
-                File.WriteAllText(machine.Layout.HsmSettings(hsm.Id), update == '-' ? "{}" : json);
-                await receivers.UpdateAsync(() => "a");
-            }
-        }
-        finally
-        {
-            await receivers.StopAsync();
-        }
-
-        Assert.Equal(isKept ? 7 : 0, files.ReadPosition().Bytes);
-    }
-
     [Fact]
     public async Task Delivery_reports_a_failing_receiver_and_stops_it_at_its_end()
     {
