@@ -28,7 +28,10 @@ internal sealed record ReceiverChanges(JsonNode[] Deleted, JsonNode[] Added)
 
         var before = ReceiversIn(common.Json);
         var after = ReceiversIn(shared.Json);
-        var changes = new ReceiverChanges(Except(before, after), Except(after, before));
+        var changes = new ReceiverChanges(
+            Deleted: Array.FindAll(before, receiver => !Contains(after, receiver)),
+            Added: Array.FindAll(after, receiver => !Contains(before, receiver))
+        );
         return changes is { Deleted: [], Added: [] } ? null : changes;
     }
 
@@ -38,10 +41,17 @@ internal sealed record ReceiverChanges(JsonNode[] Deleted, JsonNode[] Added)
         return [.. receivers.OfType<JsonObject>()];
     }
 
+    /// <summary>Leaves out the added receivers that these audit settings lack.</summary>
+    public ReceiverChanges AsFollowedBy(string? json)
+    {
+        var receivers = ReceiversIn(json);
+        return this with { Added = Array.FindAll(Added, receiver => Contains(receivers, receiver)) };
+    }
+
     /// <summary>Returns the changed audit settings. They stay valid: a receiver needs a free name and room.</summary>
     public JsonNode? ApplyTo(string? json)
     {
-        var receivers = Except(ReceiversIn(json), Deleted);
+        var receivers = Array.FindAll(ReceiversIn(json), one => !Deleted.Any(other => KeyOf(other) == KeyOf(one)));
         var added = Added.ExceptBy(receivers.Select(NameOf), NameOf).Take(MaxReceivers - receivers.Length);
         JsonArray forward = [.. receivers.Concat(added).Select(receiver => receiver.DeepClone())];
         var audit = JsonNode.Parse(json ?? "{}")!.AsObject();
@@ -56,7 +66,7 @@ internal sealed record ReceiverChanges(JsonNode[] Deleted, JsonNode[] Added)
         return audit.Count > 0 ? audit : null;
     }
 
-    private static JsonNode[] Except(JsonNode[] all, JsonNode[] others) => Array.FindAll(all, one => !others.Any(other => KeyOf(other) == KeyOf(one)));
+    private static bool Contains(JsonNode[] all, JsonNode one) => all.Any(other => JsonNode.DeepEquals(one, other));
 
     private static string? NameOf(JsonNode one) => (string?)one["name"];
 

@@ -250,8 +250,10 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             // The common value changes too, so that the edit stays the only difference from it.
             case MergeStep.FollowReceivers:
                 var changes = ReceiverChanges.Find(common, shared)!;
-                var commonJson = SharedValue.JsonOf(changes.ApplyTo(common!.Json));
-                setting.Write(changes.ApplyTo(ownJson));
+                var followed = changes.ApplyTo(ownJson);
+                var commonValue = changes.AsFollowedBy(SharedValue.JsonOf(followed)).ApplyTo(common!.Json);
+                var commonJson = SharedValue.JsonOf(commonValue);
+                setting.Write(followed);
                 store.Files.Remember(setting, shared! with { Json = commonJson }, DateTime.UtcNow);
                 return true;
             // An edit waits for its check, except after a restore. A restored HSM checks it when it is accepted.

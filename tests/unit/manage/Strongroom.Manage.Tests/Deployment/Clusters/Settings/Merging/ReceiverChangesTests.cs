@@ -8,7 +8,7 @@ namespace Strongroom.Manage.Tests.Deployment.Clusters.Settings.Merging;
 /// <summary>The cluster's audit settings change while machine A has a pending edit of them.</summary>
 public sealed class ReceiverChangesTests(TestHsm hsm) : TwoMachines(hsm)
 {
-    // Each receiver is two letters: its name and its address.
+    // Each receiver is two letters: its name and its address. With a third letter, it also gets the trail.
     [Theory]
     [InlineData("ax", "ax", "", "", "not in effect")]
     [InlineData("ax by cz", "ax by cz", "by", "by", "not in effect")]
@@ -18,9 +18,10 @@ public sealed class ReceiverChangesTests(TestHsm hsm) : TwoMachines(hsm)
     [InlineData("ax", "ax", "by", "by", "not in effect")]
     [InlineData("ax", "ax", "bx", "bx", "not in effect")]
     [InlineData("ax", "ax", "ay", "ay", "not in effect")]
+    [InlineData("ax", "ax", "axt", "axt", "not in effect")]
     [InlineData("", "", "ax", "ax", "not in effect")]
-    [InlineData("ax", "ax by", "ax bz", "ax by", "not in effect")]
-    [InlineData("ax", "ax bx cx dx ex fx gx hx", "ax iy", "ax bx cx dx ex fx gx hx", "not in effect")]
+    [InlineData("ax", "ax by", "ax bz", "ax by", "differs")]
+    [InlineData("ax", "ax bx cx dx ex fx gx hx", "ax iy", "ax bx cx dx ex fx gx hx", "differs")]
     [InlineData("by", "by", "ax by", "by ax", "differs")]
     public void File_follows_only_the_receivers(string common, string edit, string shared, string kept, string text)
     {
@@ -82,7 +83,16 @@ public sealed class ReceiverChangesTests(TestHsm hsm) : TwoMachines(hsm)
         return audit.Count > 0 ? SharedValue.JsonOf(audit) : null;
     }
 
-    private static JsonObject ReceiverOf(string pair) => new() { ["name"] = pair[..1], ["to"] = $"{pair[1]}.test:1" };
+    private static JsonObject ReceiverOf(string letters)
+    {
+        var receiver = new JsonObject { ["name"] = letters[..1], ["to"] = $"{letters[1]}.test:1" };
+        if (letters.Length > 2)
+        {
+            receiver["calls"] = true;
+        }
+
+        return receiver;
+    }
 
     private static string? ReadFile(SharingMachine machine)
     {
