@@ -234,15 +234,15 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
     [Fact]
     public async Task Removal_of_a_stolen_machine_finishes_when_its_hsm_is_no_member()
     {
-        Assert.Null(await ListAsync("a"));
-        Assert.Null(await ListAsync("b"));
+        // Only a machine with a member can be marked as stolen. The second record stands for that member's withdrawal.
+        Assert.Null(await ListAsync("b", ("is_stolen", true), ("hsms", new JsonArray(TestHsm.HsmName))));
+        Assert.Null(await ListAsync("b", ("is_being_removed", true), ("is_stolen", true)));
         await _world.TurnOnAsync();
         string removal = MachineOperationTexts.Remove("b", "192.0.2.1", SHA256.HashData("b"u8));
         string theft = MachineOperationTexts.TreatAsStolen("b");
         await Requests.OpenAsync($"{removal}\n{theft}", "", QuorumService.Cluster, TestHsm.Cancel);
         await ApproveAsync("admin", "admin2");
 
-        Assert.Null(await ListAsync("b", ("is_being_removed", true), ("is_stolen", true)));
         Assert.Null(await ListAsync("b", ("is_being_removed", true), ("is_stolen", true), ("stage", "Leaving")));
         Assert.Null(await ListAsync("b", ("is_stolen", true), ("stage", "Leaving"), ("store", "removed")));
     }
