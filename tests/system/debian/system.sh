@@ -86,12 +86,20 @@ add_newest_compilers() { # PACKAGE…
     add_packages "${compilers[@]}"
 }
 
+packages_of_quick_tests() {
+    package_entries "$(awk '$2 == "quick" { printf "%s,", $4 }' "$root/tests/suites.txt" | tr , ' ')" | cut -d = -f 1 | sort -u
+}
+
 # install_system RELEASE: once; the system is in artifacts/RELEASE/root
 install_system() (
     [ "$1" != bookworm-arm64 ] || { add_arm64; return; }
     [ "$1" != trixie-wine ] || { add_wine; return; }
-    # The .NET SDK needs ICU, and the README's example needs the AWS CLI.
-    [ "$1" != trixie-clone ] || { extend_system "$1" trixie add_packages libicu76 ca-certificates git awscli iproute2; return; }
+    # The .NET SDK needs ICU, and the README's example needs the AWS CLI. The user has no sudo, so ./test can't install its packages.
+    [ "$1" != trixie-clone ] || {
+        mapfile -t for_tests < <(packages_of_quick_tests)
+        extend_system "$1" trixie add_packages libicu76 ca-certificates git awscli iproute2 "${for_tests[@]}"
+        return
+    }
     [ "$1" != sid-compilers ] || {
         extend_system "$1" sid add_newest_compilers make libc6-dev libssl-dev zlib1g-dev libzstd-dev default-jdk-headless gcc-mingw-w64-x86-64-posix
         return
