@@ -2,8 +2,7 @@
 import assert from "node:assert";
 import * as sdk from "@aws-sdk/client-cloudhsm-v2";
 
-// This version does not know AWS_ENDPOINT_URL, nor the operations on resource policies.
-const hsm = new sdk.CloudHSMV2Client({ endpoint: process.env.AWS_ENDPOINT_URL });
+const hsm = new sdk.CloudHSMV2Client();
 const ask = (operation, input) => hsm.send(new sdk[`${operation}Command`](input));
 const until = async (look) => {
     for (let tries = 0; tries < 2400; tries++) {
