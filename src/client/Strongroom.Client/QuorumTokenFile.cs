@@ -111,7 +111,7 @@ public static class QuorumTokenFile
     {
         try
         {
-            return Convert.FromBase64String((string?)node?[name] ?? throw new FormatException("it is missing"));
+            return TypedBase64.Decode((string?)node?[name] ?? throw new FormatException("it is missing"));
         }
         catch (Exception e) when (e is FormatException or InvalidOperationException)
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
+using Strongroom.Files;
 
 namespace Strongroom.Vault;
 
@@ -37,7 +38,7 @@ internal static class Parameters
     {
         try
         {
-            return request.Text(name) is { Length: > 0 } text ? Convert.FromBase64String(text) : null;
+            return request.Text(name) is { Length: > 0 } text ? TypedBase64.Decode(text) : null;
         }
         catch (FormatException)
         {

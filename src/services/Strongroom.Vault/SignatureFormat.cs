@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Formats.Asn1;
 using System.Numerics;
+using Strongroom.Files;
 
 namespace Strongroom.Vault;
 
@@ -37,7 +38,7 @@ internal sealed class SignatureFormat(SigningKeyType type, JsonObject request)
 
         try
         {
-            var bytes = _isJws ? Base64Url.DecodeFromChars(text.AsSpan(Prefix.Length)) : Convert.FromBase64String(text[Prefix.Length..]);
+            var bytes = _isJws ? Base64Url.DecodeFromChars(text.AsSpan(Prefix.Length)) : TypedBase64.Decode(text[Prefix.Length..]);
             if (!_isJws || _numberSize == 0)
             {
                 return bytes;

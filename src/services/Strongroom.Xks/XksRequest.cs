@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Strongroom.Files;
 
 namespace Strongroom.Xks;
 
@@ -84,7 +85,7 @@ internal sealed class XksRequest : IDisposable
         try
         {
             // Only the second decoder accepts unused bits that are not zero.
-            return member.TryGetBytesFromBase64(out var bytes) ? bytes : Convert.FromBase64String(member.GetString()!);
+            return member.TryGetBytesFromBase64(out var bytes) ? bytes : TypedBase64.Decode(member.GetString()!);
         }
         catch (Exception malformed) when (malformed is FormatException or InvalidOperationException)
         {

@@ -1,4 +1,5 @@
 using Org.BouncyCastle.Crypto.Generators;
+using Strongroom.Files;
 
 namespace Strongroom.KeyFiles;
 
@@ -45,7 +46,7 @@ public static class EncryptedPem
 
         var cipher = FileCipher.Find(cipherName);
         var iv = Convert.FromHexString(ivInHex);
-        var data = Convert.FromBase64String(body);
+        var data = TypedBase64.Decode(body);
         return passphrase.TryUtf8(form => FilePassphrase.Wiping(DeriveKey(form, iv[..SaltSize], cipher.KeySize), key => cipher.Decrypt(key, iv, data)));
     }
 

@@ -1,3 +1,5 @@
+using Strongroom.Files;
+
 namespace Strongroom.CloudHsmCli.Crypto;
 
 /// <summary>Bytes that the user gives either as base64 on the command line or as a file.</summary>
@@ -32,7 +34,7 @@ internal sealed class BinaryInput(string name, string what)
     {
         try
         {
-            return Convert.FromBase64String(text);
+            return TypedBase64.Decode(text);
         }
         catch (FormatException e)
         {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
+using Strongroom.Files;
 using Strongroom.Kms.CryptoOperations;
 using Strongroom.Kms.HsmCalls;
 
@@ -158,7 +159,7 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
     {
         try
         {
-            return answer[member] is JsonValue value && value.TryGetValue(out string? text) ? Convert.FromBase64String(text) : throw new FormatException();
+            return answer[member] is JsonValue value && value.TryGetValue(out string? text) ? TypedBase64.Decode(text) : throw new FormatException();
         }
         catch (FormatException)
         {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Strongroom.Crypto;
+using Strongroom.Files;
 using Strongroom.Kms.Access;
 
 namespace Strongroom.Kms.Seeds;
@@ -40,7 +41,7 @@ internal static class LocalStackTags
         var spec = key.Store is null ? KmsKeySpec.Find(key.Spec)! : throw KmsErrors.Tag($"A key in a custom key store can't have the tag {Material}.");
         try
         {
-            var given = Convert.FromBase64String(text);
+            var given = TypedBase64.Decode(text);
             return spec.SecretLength switch
             {
                 null => SeedMaterial.Read(spec, null, PemEncoding.WriteString("PRIVATE KEY", given)),
