@@ -57,6 +57,11 @@ changed_repository() { # somebody without the key has changed the list of packag
     ! from_repository /tmp >/tmp/refusal 2>&1 && grep "is not signed" /tmp/refusal && [ ! -e /usr/bin/strongroom ]
 }
 
+old_processor() { # glibc then acts as if the processor lacked SSE4.2
+    ! GLIBC_TUNABLES=glibc.cpu.hwcaps=-SSE4_2 dpkg --unpack "$made"/strongroom{-client,}_*.deb >/tmp/refusal 2>&1 &&
+        [ "$(grep -c "needs a processor with x86-64-v2" /tmp/refusal)" = 2 ] && [ ! -e /usr/lib/strongroom ]
+}
+
 installed() { from_repository "$made" && rm /etc/apt/sources.list.d/strongroom.list /usr/share/keyrings/strongroom.gpg; }
 
 texts() {
@@ -78,6 +83,7 @@ echo 'APT::Get::Assume-Yes "true";' >/etc/apt/apt.conf.d/yes
 files >/tmp/before
 echo test >/etc/hostname
 check "apt refuses a repository that was changed" changed_repository
+check "the programs are not installed on a processor that is too old for them" old_processor
 check "installing.md: the packages are installed from the signed repository" installed
 check "they have manual pages, completions, monitoring files, copyright and README" texts
 check "bash completes a command" completes
