@@ -5,7 +5,7 @@ RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates
     etcd-client gcc libc6-dev libgfshare2 libssl-dev make opensc openssl
 
 RUN curl --fail --silent --show-error --location --output /tmp/dotnet-install.sh https://dot.net/v1/dotnet-install.sh \
-    && bash /tmp/dotnet-install.sh --channel 10.0 --install-dir /usr/share/dotnet \
+    && bash /tmp/dotnet-install.sh --channel 11.0 --install-dir /usr/share/dotnet \
     && ln -s /usr/share/dotnet/dotnet /usr/local/bin/dotnet
 
 RUN useradd --create-home --shell /bin/bash developer && echo "developer ALL=(root) NOPASSWD: ALL" >/etc/sudoers.d/developer

@@ -20,14 +20,14 @@ source_commit() { git -C "$root" describe --always --dirty --abbrev=40 --exclude
 
 require_sdk() {
     if ! command -v dotnet >/dev/null; then
-        say "the .NET 10 SDK is not installed, or not on PATH."
-        say "Get it from Microsoft's .NET download page (\".NET 10.0 SDK\"), or install your distribution's package dotnet-sdk-10.0."
+        say "the .NET 11 SDK is not installed, or not on PATH."
+        say "Get it from Microsoft's .NET download page (\".NET 11.0 SDK\"), or install your distribution's package dotnet-sdk-11.0."
         exit 1
     fi
     # Reading global.json makes `dotnet --version` fail when only other versions are there.
     if ! (cd "$root" && dotnet --version) >/dev/null 2>&1; then
-        say "the .NET 10 SDK is needed; found: $(cd / && dotnet --list-sdks 2>/dev/null | tr '\n' ' ')"
-        say "Get it from Microsoft's .NET download page (\".NET 10.0 SDK\"), or install your distribution's package dotnet-sdk-10.0."
+        say "the .NET 11 SDK is needed; found: $(cd / && dotnet --list-sdks 2>/dev/null | tr '\n' ' ')"
+        say "Get it from Microsoft's .NET download page (\".NET 11.0 SDK\"), or install your distribution's package dotnet-sdk-11.0."
         exit 1
     fi
 }

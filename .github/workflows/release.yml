@@ -27,7 +27,7 @@ jobs:
           fetch-depth: 0 # the test of upgrades builds an earlier release
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - name: Check that the tag names the version
         run: test "$GITHUB_REF_NAME" = "v$(cat VERSION)"
       - run: git config --global --add safe.directory "$PWD"

@@ -2,7 +2,7 @@
  * host: runs a .NET program in this process, as its own launcher would. A file linked in with it can replace functions of libc, since the symbols of the main
  * program are found first. So a test can inject faults into a program that refuses LD_PRELOAD, and the program needs no switch for that.
  *
- *   cc -rdynamic -DHOSTFXR='"/usr/share/dotnet/host/fxr/10.0.0/libhostfxr.so"' -DDOTNET_ROOT_DIRECTORY='"/usr/share/dotnet"' -o host host.c FAULT.c -ldl
+ *   cc -rdynamic -DHOSTFXR='"/usr/share/dotnet/host/fxr/11.0.0/libhostfxr.so"' -DDOTNET_ROOT_DIRECTORY='"/usr/share/dotnet"' -o host host.c FAULT.c -ldl
  *   host PROGRAM.dll ARGUMENTS...
  */
 #include <dlfcn.h>

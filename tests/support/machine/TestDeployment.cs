@@ -16,7 +16,7 @@ public class TestDeployment : IDisposable
         Programs.Run(Path.Combine(Programs.Repository, "strongroom"), [.. arguments, "--dir", Dir], input: input);
 
     /// <summary><c>status --json</c>, whatever its exit code.</summary>
-    public JsonElement Status() => JsonDocument.Parse(Strongroom("status", "--json").Output).RootElement;
+    public JsonElement Status() => JsonElement.Parse(Strongroom("status", "--json").Output);
 
     /// <summary>Waits until <c>status</c> exits with 0, which needs the supervisor, the HSMs and all servers. Returns that run.</summary>
     public Finished WaitUntilServing()

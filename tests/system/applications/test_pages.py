@@ -32,7 +32,7 @@ def write_project(file: Path, *items: str) -> None:
     file.parent.mkdir(exist_ok=True)
     file.write_text(f"""<Project Sdk="Microsoft.NET.Sdk.Web">
       <PropertyGroup>
-        <TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable>
+        <TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable>
         <TreatWarningsAsErrors>true</TreatWarningsAsErrors><NoWarn>NU1603</NoWarn><NuGetAudit>false</NuGetAudit><RunAnalyzers>false</RunAnalyzers>
         <RestorePackagesPath>../packages</RestorePackagesPath>
       </PropertyGroup>

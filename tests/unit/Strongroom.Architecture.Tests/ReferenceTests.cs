@@ -157,7 +157,7 @@ public sealed class ReferenceTests
     public void Only_one_project_uses_the_package(string package, string name) =>
         Assert.Equal([name], NamesOf(project => project.References().Any(used => used.StartsWith(package, StringComparison.Ordinal))));
 
-    /// <summary>.NET 10.0.12 reports no failed fsync. DiskSync does.</summary>
+    /// <summary>Only DiskSync reports a failed fsync as a SyncFailedException.</summary>
     [Fact]
     public void No_code_uses_a_sync_call_that_hides_failures() =>
         Assert.Empty(NamesOf(project => project.Calls().Any(call => call is "RandomAccess.FlushToDisk" or "FileStream.Flush(Boolean)")));

@@ -75,7 +75,8 @@ internal static class RunCommand
 
             if (await Task.WhenAny(stopCause.Task, hsm.Failed, hsm.Restarts.Planned) == hsm.Failed)
             {
-                await Task.WhenAny(stopCause.Task, Task.Delay(FailedLingers), hsm.Zeroizing.Zeroized);
+                Task ended = Task.WhenAny(stopCause.Task, hsm.Zeroizing.Zeroized);
+                await ended.WaitAsync(FailedLingers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (hsm.Zeroizing.IsZeroizing)
                 {
                     await hsm.Zeroizing.Zeroized;

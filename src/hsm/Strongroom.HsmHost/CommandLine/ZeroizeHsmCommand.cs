@@ -34,12 +34,12 @@ internal static class ZeroizeHsmCommand
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            await Task.WhenAny(refusal, Task.Delay(AnswerWithin));
+            await WaitForAnswerAsync(refusal);
             throw new StateException($"{hsm} was not completely zeroized: {failed.Message}", failed);
         }
 
-        var hasAnswered = await Task.WhenAny(refusal, Task.Delay(AnswerWithin)) == refusal;
-        if (!hasAnswered || await refusal is not null)
+        await WaitForAnswerAsync(refusal);
+        if (!refusal.IsCompleted || await refusal is not null)
         {
             var also = trouble is null ? "" : $". Also, {trouble}";
             trouble = $"its process did not confirm it and may still have keys in memory. Kill that process{also}";
@@ -48,6 +48,8 @@ internal static class ZeroizeHsmCommand
         await Console.Error.WriteLineAsync(trouble is null ? $"{hsm} is zeroized" : $"strongroom-hsm: the files of {hsm} are zeroized, but {trouble}");
         return trouble is null ? 0 : 1;
     }
+
+    private static async Task WaitForAnswerAsync(Task answer) => await answer.WaitAsync(AnswerWithin).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private static async Task<string?> TellAsync(string state, ZeroizeRequest request)
     {

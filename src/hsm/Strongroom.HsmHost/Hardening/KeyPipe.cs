@@ -11,23 +11,22 @@ internal static partial class KeyPipe
     // A pipe takes this much without a reader. See pipe(7).
     private const int MaxLength = 4096;
 
-    private const int CloseOnExec = 0x80000;
     private const int SetDescriptorFlags = 2;
 
     /// <summary>Returns the end for reading. No child process inherits it.</summary>
     public static SafeFileHandle Fill(ReadOnlySpan<byte> key, string text)
     {
         var rest = Encoding.UTF8.GetBytes(text);
-        Span<int> ends = stackalloc int[2];
-        if (key.Length + rest.Length > MaxLength || pipe2(ends, CloseOnExec) != 0)
+        if (key.Length + rest.Length > MaxLength)
         {
             throw new IOException("the pipe for the root key can't be created");
         }
 
-        using var input = new FileStream(new SafeFileHandle(ends[1], ownsHandle: true), FileAccess.Write, bufferSize: 0);
+        SafeFileHandle.CreateAnonymousPipe(out var readEnd, out var writeEnd);
+        using var input = new FileStream(writeEnd, FileAccess.Write, bufferSize: 0);
         input.Write(key);
         input.Write(rest);
-        return new SafeFileHandle(ends[0], ownsHandle: true);
+        return readEnd;
     }
 
     /// <summary>Keeps a descriptor open in the next program, and returns it.</summary>
@@ -47,9 +46,6 @@ internal static partial class KeyPipe
         var text = new byte[MaxLength];
         return Encoding.UTF8.GetString(text, 0, output.ReadAtLeast(text, text.Length, throwOnEndOfStream: false));
     }
-
-    [LibraryImport("libc")]
-    private static partial int pipe2(Span<int> ends, int flags);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int fcntl(int descriptor, int command, int argument);

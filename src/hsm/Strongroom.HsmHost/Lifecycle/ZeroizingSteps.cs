@@ -72,11 +72,13 @@ internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, S
         // Keys are still in memory, so wait long only for the files, and briefly for the log. The next start completes
         // the slower parts, and reports any failure.
         var destroyedAndLogged = Task.WhenAll(destruction, Task.Run(() => running.RecordAsync(AuditOperation.EraseHsm, $"{state.Hsm.Hsm} zeroized {reason}")));
-        await Task.WhenAny(destruction, Task.Delay(within - ZeroizeWithin, clock));
-        await Task.WhenAny(destroyedAndLogged, Task.Delay(ZeroizeWithin, clock));
+        await WaitAtMostAsync(destruction, within - ZeroizeWithin);
+        await WaitAtMostAsync(destroyedAndLogged, ZeroizeWithin);
         _zeroized.TrySetResult();
         return destruction.IsCompletedSuccessfully && await destruction is null;
     }
+
+    private async Task WaitAtMostAsync(Task task, TimeSpan limit) => await task.WaitAsync(limit, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     public void RefuseIfZeroized()
     {

@@ -142,7 +142,7 @@ internal static class DevCommand
         var seed = parsed.Value(SeedFile, "KMS_SEED_PATH") is { } file ? await Seed.ReadAsync(file, cancel) : null;
         foreach (var warning in seed?.Warnings ?? [])
         {
-            await Console.Error.WriteLineAsync(warning);
+            await Console.Error.WriteLineAsync(warning, cancel);
         }
 
         ShellSignals.RestoreBrokenPipeForChildren();

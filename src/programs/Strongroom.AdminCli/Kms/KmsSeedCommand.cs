@@ -24,7 +24,7 @@ internal static class KmsSeedCommand
         var seed = await Seed.ReadAsync(path, cancel);
         foreach (var warning in seed.Warnings)
         {
-            await Console.Error.WriteLineAsync(warning);
+            await Console.Error.WriteLineAsync(warning, cancel);
         }
 
         await seed.ApplyAsync(layout, () => ReadCredentials(layout), cancel);

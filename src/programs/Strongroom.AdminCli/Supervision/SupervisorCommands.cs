@@ -225,7 +225,8 @@ internal static class SupervisorCommands
         }
         catch (Exception failed) when (systemd.PrintsToJournal && failed is IOException or UnauthorizedAccessException or RefusalException)
         {
-            await Console.Error.WriteLineAsync($"{JournalPriority.Error}the supervisor can't run: {failed.Message}");
+            var line = $"{JournalPriority.Error}the supervisor can't run: {failed.Message}";
+            await Console.Error.WriteLineAsync(line, CancellationToken.None);
             return 1;
         }
         return AnotherRuns;

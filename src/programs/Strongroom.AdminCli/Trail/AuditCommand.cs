@@ -69,7 +69,7 @@ internal static class AuditCommand
         {
             if (isJson)
             {
-                await Console.Error.WriteLineAsync(gap.ToJsonLine());
+                await Console.Error.WriteLineAsync(gap.ToJsonLine(), CancellationToken.None);
             }
             else
             {

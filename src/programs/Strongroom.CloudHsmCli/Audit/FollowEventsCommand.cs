@@ -128,7 +128,7 @@ internal static class FollowEventsCommand
         await using var reader = await logs.OpenReaderAsync();
         foreach (var gap in (await reader.FindAbsentAsync(filter, cancel)).Where(gap => gap.Until < DateTimeOffset.MaxValue))
         {
-            await Console.Error.WriteLineAsync(gap.Text);
+            await Console.Error.WriteLineAsync(gap.Text, CancellationToken.None);
         }
     }
 }

@@ -90,7 +90,8 @@ internal static class CertificateCommands
     {
         if (!Console.IsErrorRedirected)
         {
-            await Console.Error.WriteLineAsync($"Waiting {LearningTime.TotalSeconds:0} seconds, so that clients with a bundle learn the next key.");
+            var notice = $"Waiting {LearningTime.TotalSeconds:0} seconds, so that clients with a bundle learn the next key.";
+            await Console.Error.WriteLineAsync(notice, cancel);
         }
 
         await new PollTimer(LearningTime) { Interval = LearningTime }.PauseAsync(cancel);

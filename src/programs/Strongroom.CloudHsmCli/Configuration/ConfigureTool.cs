@@ -106,7 +106,7 @@ internal static class ConfigureTool
         var id = parsed.GetValue(ConfigureOptions.ClusterId) ?? throw new CommandRefusedException("Name the cluster: --cluster-id ID");
         file.Remove(file.Find(id) ?? throw new CommandRefusedException($"{path} has no cluster {id}"));
         await file.SaveAsync(cancel);
-        await Console.Out.WriteLineAsync($"Removed {id} from {path}");
+        await Console.Out.WriteLineAsync($"Removed {id} from {path}", CancellationToken.None);
         return 0;
     }
 
@@ -124,7 +124,7 @@ internal static class ConfigureTool
 
         file.ChangeLog(component, ConfigureOptions.LogChanges(parsed));
         await file.SaveAsync(cancel);
-        await Console.Out.WriteLineAsync($"Wrote {path}");
+        await Console.Out.WriteLineAsync($"Wrote {path}", CancellationToken.None);
         return 0;
     }
 
@@ -143,7 +143,7 @@ internal static class ConfigureTool
     private static async Task<int> SaveAsync(string path, ConfigurationFile file, ConfiguredCluster found, CancellationToken cancel)
     {
         await file.SaveAsync(cancel);
-        await Console.Out.WriteLineAsync($"Wrote {path}: {found.Id}, key SHA-256 {found.KeySha256}");
+        await Console.Out.WriteLineAsync($"Wrote {path}: {found.Id}, key SHA-256 {found.KeySha256}", CancellationToken.None);
         return 0;
     }
 }

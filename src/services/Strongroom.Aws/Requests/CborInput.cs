@@ -114,7 +114,7 @@ internal sealed class CborInput
         return read;
     }
 
-    // CborReader.SkipValue does not limit the depth, and each level takes memory.
+    // CborReader.SkipValue would report too deep a value with the same exception as a malformed one.
     private void Skip()
     {
         var depth = _reader.CurrentDepth;

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Strongroom.Tls;
+using TlsContext = Strongroom.Tls.TlsContext;
 
 namespace Strongroom.Aws.Serving;
 

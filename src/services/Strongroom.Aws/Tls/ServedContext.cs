@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net.Security;
 using Strongroom.Tls;
+using TlsContext = Strongroom.Tls.TlsContext;
 
 namespace Strongroom.Aws.Tls;
 

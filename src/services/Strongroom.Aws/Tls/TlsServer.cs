@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Strongroom.Aws.Serving;
 using Strongroom.Tls;
+using TlsSession = Strongroom.Tls.TlsSession;
 
 namespace Strongroom.Aws.Tls;
 

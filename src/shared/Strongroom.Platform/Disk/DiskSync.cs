@@ -4,8 +4,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Strongroom.Files;
 
 /// <summary>
-/// Makes files and directories durable, and reports failures. Do not use .NET's own methods for this: <c>RandomAccess.FlushToDisk</c> and
-/// <c>FileStream.Flush(true)</c> return normally after a failed fsync (10.0.12).
+/// Makes files and directories durable, and reports failures. Do not use <c>RandomAccess.FlushToDisk</c> or
+/// <c>FileStream.Flush(true)</c> for this: callers tell a failed sync from other errors by <see cref="SyncFailedException"/>.
 /// </summary>
 public static unsafe partial class DiskSync
 {

@@ -27,7 +27,7 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
     public void Access_key_works_until_it_is_deleted()
     {
         deployment.Strongroom("iam", "user", "create", "--user", "app").MustSucceed();
-        var key = JsonDocument.Parse(deployment.Strongroom("iam", "access-key", "create", "--user", "app", "--json").MustSucceed().Output).RootElement;
+        var key = JsonElement.Parse(deployment.Strongroom("iam", "access-key", "create", "--user", "app", "--json").MustSucceed().Output);
         var credentials = new Dictionary<string, string>
         {
             ["AWS_ACCESS_KEY_ID"] = key.GetProperty("access_key_id").GetString()!,
@@ -52,7 +52,7 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
         deployment.Strongroom("iam", "role", "create", "--role", "backup", "--trust-policy-file", trust).MustSucceed();
         deployment.Strongroom("iam", "role", "set", "--role", "backup").MustFail("Nothing would change");
         deployment.Strongroom("iam", "role", "set", "--role", "backup", "--trust-policy-file", trust, "--longest-session", "7200").MustSucceed();
-        var role = JsonDocument.Parse(deployment.Strongroom("iam", "role", "list", "--json").MustSucceed().Output).RootElement[0];
+        var role = JsonElement.Parse(deployment.Strongroom("iam", "role", "list", "--json").MustSucceed().Output)[0];
         Assert.Equal((7200, File.ReadAllText(trust)), (role.GetProperty("longest_session").GetInt32(), role.GetProperty("trust").GetString()));
         deployment.Strongroom("iam", "user", "delete", "--user", "app").MustSucceed();
         Aws(credentials, "sts", "get-caller-identity").MustFail("InvalidClientTokenId");

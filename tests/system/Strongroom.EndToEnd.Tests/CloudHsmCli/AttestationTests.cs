@@ -56,7 +56,7 @@ public sealed class AttestationTests : IDisposable
         OpenSslCommand.Run("verify", "-CAfile", Path.Combine(_customer, "owner-root.crt"), Path.Combine(Folder, "hsm.crt")).MustSucceed();
         OpenSslCommand.Run("verify", "-CAfile", Path.Combine(_customer, "customerCA.crt"), Path.Combine(Folder, "cluster.crt")).MustSucceed();
 
-        var key = JsonDocument.Parse(File.ReadAllText(Statement)).RootElement.GetProperty("key");
+        var key = JsonElement.Parse(File.ReadAllText(Statement)).GetProperty("key");
         var attributes = key.GetProperty("attributes");
         Assert.Equal(("CKO_PRIVATE_KEY", "CKK_EC"), (attributes.GetProperty("CKA_CLASS").GetString(), attributes.GetProperty("CKA_KEY_TYPE").GetString()));
         Assert.Equal(

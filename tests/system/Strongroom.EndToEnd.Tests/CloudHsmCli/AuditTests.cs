@@ -70,7 +70,7 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
         );
         CommandLine.Data(_cli.Run(["key", "delete", "--filter", "attr.label=followed"], "crypto-user", "cli_followed:followed-password-1"));
         var line = Assert.Single((await follower).MustSucceed().Output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        Assert.Equal("DestroyObject", JsonDocument.Parse(line).RootElement.GetProperty("operation").GetString());
+        Assert.Equal("DestroyObject", JsonElement.Parse(line).GetProperty("operation").GetString());
         _cli.AsAdmin("user", "delete", "--username", "cli_followed", "--role", "crypto-user");
     }
 
@@ -117,7 +117,7 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
     private static string Refusal(Finished finished)
     {
         Assert.Equal(1, finished.ExitCode);
-        return JsonDocument.Parse(finished.Output).RootElement.GetProperty("data").GetString()!;
+        return JsonElement.Parse(finished.Output).GetProperty("data").GetString()!;
     }
 
     private List<JsonElement> Events(params string[] arguments) => [.. _cli.AsAdmin(["audit", "list", .. arguments]).GetProperty("events").EnumerateArray()];

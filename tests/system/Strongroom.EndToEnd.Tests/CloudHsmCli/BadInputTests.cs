@@ -329,7 +329,7 @@ public sealed class BadInputTests : IAsyncLifetime
         {
             var finished = Programs.Run(CommandLine.Executable, words, environment);
             Assert.True(finished.ExitCode == 1, $"exit status {finished.ExitCode}: {string.Join(' ', words)}\n{finished.Output}{finished.Errors}");
-            var answer = JsonDocument.Parse(finished.Output).RootElement;
+            var answer = JsonElement.Parse(finished.Output);
             Assert.Equal(1, answer.GetProperty("error_code").GetInt32());
             Assert.Contains(why, answer.GetProperty("data").GetString(), StringComparison.Ordinal);
         }
@@ -347,9 +347,9 @@ public sealed class BadInputTests : IAsyncLifetime
         name.EndsWith("-path", StringComparison.Ordinal) ? command.Options.FirstOrDefault(option => option.Name == name[..^"-path".Length]) : null;
 
     private string Address() =>
-        JsonDocument
+        JsonElement
             .Parse(File.ReadAllText(_user["STRONGROOM_CLI_CONFIG"]))
-            .RootElement.GetProperty("clusters")[0]
+            .GetProperty("clusters")[0]
             .GetProperty("hsms")[0]
             .GetProperty("address")
             .GetString()!;

@@ -47,7 +47,7 @@ public sealed class CertificateTests : IDisposable
         Install(_scratch["new-ca.crt"], "admin", both);
         Assert.Equal(0, Run(both, "user", "list").ExitCode);
         Run(old, "user", "list").MustFail("customer CA");
-        Assert.Contains("ends within 7 days", JsonDocument.Parse(Run(both, "cluster", "health").Output).RootElement.ToString(), StringComparison.Ordinal);
+        Assert.Contains("ends within 7 days", JsonElement.Parse(Run(both, "cluster", "health").Output).ToString(), StringComparison.Ordinal);
 
         // The configuration tool writes the new CA into the file. It refuses a CA that the cluster's certificate does not match.
         Configure(old, "--hsm-ca-cert", _scratch["new-ca.crt"]).MustSucceed();

@@ -22,7 +22,7 @@ internal sealed class CommandLine(QuickstartDeployment deployment)
     {
         var finished = Run(arguments, role, pin, more);
         Assert.True(finished.ExitCode == 1, $"exit code {finished.ExitCode}: {finished.Output}{finished.Errors}");
-        var answer = JsonDocument.Parse(finished.Output).RootElement;
+        var answer = JsonElement.Parse(finished.Output);
         Assert.Equal(1, answer.GetProperty("error_code").GetInt32());
         return answer.GetProperty("data").GetString()!;
     }
@@ -48,7 +48,7 @@ internal sealed class CommandLine(QuickstartDeployment deployment)
     private static JsonElement Data(Finished finished, int code)
     {
         Assert.True(finished.ExitCode == code, $"exit code {finished.ExitCode}: {finished.Output}{finished.Errors}");
-        var answer = JsonDocument.Parse(finished.Output).RootElement;
+        var answer = JsonElement.Parse(finished.Output);
         Assert.Equal(code, answer.GetProperty("error_code").GetInt32());
         return answer.GetProperty("data");
     }

@@ -51,7 +51,7 @@ internal sealed class CommandWalk(IReadOnlyDictionary<string, string> samples)
     {
         var (status, output) = await RunAsync(environment, words);
         Assert.True(status == 1, $"exit status {status}: {string.Join(' ', words)}\n{output}");
-        var answer = JsonDocument.Parse(output).RootElement;
+        var answer = JsonElement.Parse(output);
         Assert.Equal(["error_code", "data"], answer.EnumerateObject().Select(member => member.Name));
         Assert.Equal(1, answer.GetProperty("error_code").GetInt32());
         var message = answer.GetProperty("data").GetString()!;

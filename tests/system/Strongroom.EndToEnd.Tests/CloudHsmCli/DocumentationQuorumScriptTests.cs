@@ -120,7 +120,7 @@ public sealed class DocumentationQuorumScriptTests : IDisposable
         Assert.Equal("Quorum Failed", Refused("again"));
     }
 
-    private JsonElement Answer(string file) => JsonDocument.Parse(File.ReadAllText(_scratch[file])).RootElement;
+    private JsonElement Answer(string file) => JsonElement.Parse(File.ReadAllText(_scratch[file]));
 
     private JsonElement Data(string file)
     {

@@ -175,7 +175,7 @@ public sealed class DocumentationScriptTests(QuickstartDeployment deployment) : 
             : [.. CommandLine.Data(listed).GetProperty("matched_keys").EnumerateArray().Select(key => key.GetProperty("key-reference").GetString()!)];
     }
 
-    private JsonElement Answer(string file) => JsonDocument.Parse(File.ReadAllText(_scratch[file])).RootElement;
+    private JsonElement Answer(string file) => JsonElement.Parse(File.ReadAllText(_scratch[file]));
 
     private JsonElement Data(string file)
     {

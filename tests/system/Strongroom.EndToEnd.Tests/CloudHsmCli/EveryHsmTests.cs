@@ -115,7 +115,7 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
         var exported = _cli.AsAdmin("audit", "export", "--path", Export, "--text", "json");
         Assert.Equal(ids, Texts(exported.GetProperty("hsms"), "hsm"));
         Assert.Equal(ids, Directory.GetDirectories(Export).Select(Path.GetFileName).Order(StringComparer.Ordinal));
-        var lines = File.ReadAllLines(Path.Combine(Export, "events.jsonl")).Select(line => JsonDocument.Parse(line).RootElement).ToList();
+        var lines = File.ReadAllLines(Path.Combine(Export, "events.jsonl")).Select(line => JsonElement.Parse(line)).ToList();
         Assert.Equal(exported.GetProperty("hsms").EnumerateArray().Sum(hsm => hsm.GetProperty("last_event").GetInt64()), lines.Count);
 
         _cli.AsAdmin("audit", "export", "--path", Export);

@@ -127,7 +127,7 @@ internal sealed class InteractiveShell : IDisposable
             text.AppendLine(line);
             if (line == "}")
             {
-                return JsonDocument.Parse(text.ToString()).RootElement;
+                return JsonElement.Parse(text.ToString());
             }
         }
 

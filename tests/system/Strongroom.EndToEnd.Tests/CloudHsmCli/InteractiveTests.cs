@@ -95,7 +95,7 @@ public sealed class InteractiveTests(QuickstartDeployment deployment) : IDisposa
 
         var finished = Programs.Run(CommandLine.Executable, ["user", "list"], environment);
         Assert.Equal(1, finished.ExitCode);
-        Assert.Contains("cluster-another2345", JsonDocument.Parse(finished.Output).RootElement.GetProperty("data").GetString(), StringComparison.Ordinal);
+        Assert.Contains("cluster-another2345", JsonElement.Parse(finished.Output).GetProperty("data").GetString(), StringComparison.Ordinal);
         Assert.Equal(0, Programs.Run(CommandLine.Executable, ["user", "list", "--cluster-id", id], environment).ExitCode);
     }
 

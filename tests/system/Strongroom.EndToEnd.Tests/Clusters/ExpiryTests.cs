@@ -71,9 +71,9 @@ public sealed class ExpiryTests : IDisposable
 
     private static string[] Ending(TestDeployment deployment) =>
         [
-            .. JsonDocument
+            .. JsonElement
                 .Parse(deployment.Strongroom("certificate", "list", "--json").MustSucceed().Output)
-                .RootElement.EnumerateArray()
+                .EnumerateArray()
                 .Where(row => row.GetProperty("days_left").GetInt64() < 3000)
                 .Select(row => row.GetProperty("certificate").GetString()!),
         ];

@@ -63,5 +63,5 @@ public sealed class InterruptedCreationTests : IDisposable
 
     private JsonElement Cluster() => Assert.Single(Json("cluster", "list").EnumerateArray());
 
-    private JsonElement Json(params string[] command) => JsonDocument.Parse(_deployment.Strongroom([.. command, "--json"]).MustSucceed().Output).RootElement;
+    private JsonElement Json(params string[] command) => JsonElement.Parse(_deployment.Strongroom([.. command, "--json"]).MustSucceed().Output);
 }

@@ -110,7 +110,7 @@ public sealed class ScriptTests : IDisposable
         var failed = Programs
             .Run(Script, ["quickstart", "--dir", _scratch["dir"]], new Dictionary<string, string> { ["PATH"] = _scratch.Folder })
             .MustFail("Microsoft's .NET download page");
-        Assert.Contains("dotnet-sdk-10.0", failed.Errors, StringComparison.Ordinal);
+        Assert.Contains("dotnet-sdk-11.0", failed.Errors, StringComparison.Ordinal);
     }
 
     [Fact]

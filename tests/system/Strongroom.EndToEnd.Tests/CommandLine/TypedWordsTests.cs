@@ -39,7 +39,7 @@ public sealed class TypedWordsTests
         var version = Run("--version").MustSucceed().Output;
 
         Assert.Equal(version, Run("version").MustSucceed().Output);
-        Assert.Equal(version.TrimEnd(), JsonDocument.Parse(Run("version --json").MustSucceed().Output).RootElement.GetProperty("version").GetString());
+        Assert.Equal(version.TrimEnd(), JsonElement.Parse(Run("version --json").MustSucceed().Output).GetProperty("version").GetString());
     }
 
     private static Finished Run(string typed) => Programs.Run(Path.Combine(Programs.Repository, "strongroom"), typed.Split(' '));

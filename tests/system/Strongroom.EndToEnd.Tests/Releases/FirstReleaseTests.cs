@@ -107,7 +107,7 @@ public sealed class FirstReleaseTests(ReleasedDeployment deployment) : IClassFix
     [Fact]
     public void Every_key_keeps_its_reference_and_attributes()
     {
-        var then = KeysOf(JsonDocument.Parse(File.ReadAllText(deployment.Made("keys.json"))).RootElement.GetProperty("data"));
+        var then = KeysOf(JsonElement.Parse(File.ReadAllText(deployment.Made("keys.json"))).GetProperty("data"));
         var now = KeysOf(_cli.AsUser("key", "list", "--verbose", "--max-items", "1000"));
         Assert.NotEmpty(then);
         foreach (var (reference, attributes) in then)
@@ -122,10 +122,7 @@ public sealed class FirstReleaseTests(ReleasedDeployment deployment) : IClassFix
     {
         static string[] Users(JsonElement data) =>
             [.. data.GetProperty("users").EnumerateArray().Select(user => $"{user.GetProperty("username")} {user.GetProperty("role")}").Order()];
-        Assert.Equal(
-            Users(JsonDocument.Parse(File.ReadAllText(deployment.Made("users.json"))).RootElement.GetProperty("data")),
-            Users(_cli.AsUser("user", "list"))
-        );
+        Assert.Equal(Users(JsonElement.Parse(File.ReadAllText(deployment.Made("users.json"))).GetProperty("data")), Users(_cli.AsUser("user", "list")));
         var shared = CloudHsmCli.CommandLine.Data(_cli.Run(["key", "list", "--filter", "attr.label=r-aes"], "crypto-user", "auditor:released-pass-1"));
         Assert.Equal(1, shared.GetProperty("total_key_count").GetInt32());
     }

@@ -199,7 +199,7 @@ internal sealed class StepRunner(Site site)
             failed => (crashes && ending.IsCancellationRequested) || (HasBegun() && FaultRules.IsRefusal(failed, ending.Token)),
             ending.Token
         );
-        await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(20)));
+        await ((Task)running).WaitAsync(TimeSpan.FromSeconds(20)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var isBeforeCrash = running.IsCompleted && !ending.IsCancellationRequested;
         if (step.Fault is Fault.FullDisk or Fault.StoreFails && running.IsCompleted && HasBegun())
         {

@@ -196,14 +196,7 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
                     .Select(line =>
                     {
                         var fields = line.Split('|', 6);
-                        return new Message(
-                            int.Parse(fields[0]),
-                            int.Parse(fields[1]),
-                            fields[2],
-                            fields[3],
-                            fields[4],
-                            JsonDocument.Parse(fields[5]).RootElement
-                        );
+                        return new Message(int.Parse(fields[0]), int.Parse(fields[1]), fields[2], fields[3], fields[4], JsonElement.Parse(fields[5]));
                     }),
             ];
 

@@ -219,14 +219,12 @@ public sealed partial class HostingTests(TwoHsms hsms) : IClassFixture<TwoHsms>,
     [InlineData("Unknown setting Strongroom:Pasword", "User=app", "Pasword=x")]
     [InlineData("Run configure-pkcs11", "User=app", "Password=x", "ConfigurationFile=absent")]
     [InlineData("with the id other", "User=app", "Password=x", "Cluster=other")]
-    public void Wrong_setting_stops_the_start_and_is_named(string cause, params string[] settings)
+    public async Task Wrong_setting_stops_the_start_and_is_named(string cause, params string[] settings)
     {
         using var services = Start(settings);
-        Assert.Contains(
-            cause,
-            Record.Exception(services.GetRequiredService<Microsoft.Extensions.Options.IStartupValidator>().Validate)?.Message,
-            StringComparison.Ordinal
-        );
+        var validator = services.GetRequiredService<Microsoft.Extensions.Options.IAsyncStartupValidator>();
+        var failure = await Record.ExceptionAsync(() => validator.ValidateAsync(TestContext.Current.CancellationToken));
+        Assert.Contains(cause, failure?.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -79,7 +79,7 @@ public sealed class ForkedStoreTests
 
             var configuration = Path.Combine(second.State, "hsm.json");
             var text = File.ReadAllText(configuration);
-            var present = System.Text.Json.JsonDocument.Parse(text).RootElement.GetProperty("store").GetString()!;
+            var present = System.Text.Json.JsonElement.Parse(text).GetProperty("store").GetString()!;
             File.WriteAllText(configuration, text.Replace(present, Path.Combine(copy, Path.GetFileName(cluster.Store)), StringComparison.Ordinal));
             await cluster.StartAsync(first);
         }

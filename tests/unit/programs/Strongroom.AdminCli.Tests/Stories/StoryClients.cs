@@ -48,7 +48,7 @@ internal static class StoryClients
         catch (Exception refused)
             when (refused is KmsClientException or HsmRefusedException or HsmUnreachableException or HttpRequestException or RefusalException)
         {
-            await Console.Error.WriteLineAsync(refused.Message);
+            await Console.Error.WriteLineAsync(refused.Message, CancellationToken.None);
             return 1;
         }
     }

@@ -32,7 +32,7 @@ public sealed class CommandLineRunTests
             Assert.Equal(1, await CommandLineRun.RunAsync(root, shell, words));
         }
 
-        var answer = JsonDocument.Parse(output.ToString()).RootElement;
+        var answer = JsonElement.Parse(output.ToString());
         Assert.Equal(1, answer.GetProperty("error_code").GetInt32());
         Assert.Contains("NotSupportedException: no such thing", answer.GetProperty("data").GetString(), StringComparison.Ordinal);
     }
@@ -51,6 +51,6 @@ public sealed class CommandLineRunTests
             Assert.Equal(1, await CommandLineRun.RunAsync(CommandTree.Create(shell), shell, typed.Split(' ')));
         }
 
-        Assert.EndsWith(end, JsonDocument.Parse(output.ToString()).RootElement.GetProperty("data").GetString(), StringComparison.Ordinal);
+        Assert.EndsWith(end, JsonElement.Parse(output.ToString()).GetProperty("data").GetString(), StringComparison.Ordinal);
     }
 }

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Strongroom.Aws.Identities;
 
 namespace Strongroom.Aws.Tests.Identities;
@@ -27,5 +26,5 @@ public sealed class SealedFileTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    private SealedFile<Note> File() => new(_folder, "note", (JsonTypeInfo<Note>)JsonSerializerOptions.Default.GetTypeInfo(typeof(Note)), _ => 1, 1);
+    private SealedFile<Note> File() => new(_folder, "note", JsonSerializerOptions.Default.GetTypeInfo<Note>(), _ => 1, 1);
 }

@@ -5,6 +5,8 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Tls;
+using TlsContext = Strongroom.Tls.TlsContext;
+using TlsSession = Strongroom.Tls.TlsSession;
 
 namespace Strongroom.Aws.Tests.Tls;
 
