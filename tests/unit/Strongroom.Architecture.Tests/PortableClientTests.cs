@@ -25,7 +25,7 @@ public sealed class PortableClientTests
             .Where(item => item.Name.LocalName.EndsWith("Reference", StringComparison.Ordinal) && item.Attribute("PrivateAssets") is null)
             .Select(item => item.Attribute("Include")!.Value)
             .Select(name => SourceProject.All.SingleOrDefault(project => Path.GetFileName(name) == $"Strongroom.{project.Name}.csproj")?.Assembly ?? name);
-        string[] expected = ["BouncyCastle.Cryptography", "Microsoft.Extensions.Logging.Abstractions", "Strongroom.Files", "Strongroom.Wire"];
+        string[] expected = ["BouncyCastle.Cryptography", "Strongroom.Files", "Strongroom.Wire"];
 
         Assert.Equal(expected, dependencies.Order(StringComparer.Ordinal));
         Assert.Empty(expected.Except(client.References()));

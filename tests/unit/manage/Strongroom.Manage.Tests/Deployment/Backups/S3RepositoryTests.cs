@@ -322,7 +322,9 @@ public sealed class S3RepositoryTests : IDisposable
         _tokens.Add(http.Request.Headers["X-Amz-Security-Token"].ToString());
         var (query, key) = (http.Request.Query, http.Request.Path.Value!["/bucket".Length..].TrimStart('/'));
         http.Response.StatusCode = StatusCodes.Status204NoContent;
-        if (query.Count > 0 && !_mayDeleteVersions)
+
+        // The SDK names the operation in x-id, which S3 ignores.
+        if (query.Keys.Any(name => name != "x-id") && !_mayDeleteVersions)
         {
             return WriteAsync(http, 403, "<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>");
         }
