@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Strongroom.Tls;
 using TlsContext = Strongroom.Tls.TlsContext;
 using TlsSession = Strongroom.Tls.TlsSession;
 
