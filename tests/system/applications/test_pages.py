@@ -28,9 +28,9 @@ def credentials(deployment: Deployment) -> dict[str, str]:
     return dict(zip(("HSM_USER", "HSM_PASSWORD"), deployment.variables["STRONGROOM_PIN"].split(":", 1)))
 
 
-def write_project(file: Path, *items: str) -> None:
+def write_project(file: Path, *items: str, sdk: str = "Microsoft.NET.Sdk.Web") -> None:
     file.parent.mkdir(exist_ok=True)
-    file.write_text(f"""<Project Sdk="Microsoft.NET.Sdk.Web">
+    file.write_text(f"""<Project Sdk="{sdk}">
       <PropertyGroup>
         <TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable>
         <TreatWarningsAsErrors>true</TreatWarningsAsErrors><NoWarn>NU1603</NoWarn><NuGetAudit>false</NuGetAudit><RunAnalyzers>false</RunAnalyzers>
@@ -40,7 +40,7 @@ def write_project(file: Path, *items: str) -> None:
     </Project>""")
 
 
-def package(name: str, version: str = "10.0.*") -> str:
+def package(name: str, version: str = "11.0.*") -> str:
     return f'<PackageReference Include="{name}" Version="{version}" />'
 
 
@@ -92,11 +92,15 @@ def test_dotnet_code_runs_twice(deployment: Deployment, project: Path, code: str
 def test_application_works_after_each_reset(deployment: Deployment, project: Path, tmp_path: Path) -> None:
     (project / "Program.cs").write_text(blocks("src/client/Strongroom.AspNetCore/README.md", "csharp")[0])
     application = f'<ProjectReference Include="{project}/Page.csproj" />'
-    write_project(tmp_path / "Tests.csproj", application, package("Strongroom.Testing", VERSION), package("Microsoft.AspNetCore.Mvc.Testing"))
+    packages = [package("Strongroom.Testing", VERSION), package("Microsoft.AspNetCore.Mvc.Testing")]
+    # With the SDK 11.0.100, a web project that references another web project fails to build.
+    write_project(tmp_path / "Tests.csproj", application, *packages, sdk="Microsoft.NET.Sdk")
     shutil.copy(project / "nuget.config", tmp_path)
     (tmp_path / "Tests.cs").write_text("""
         using Microsoft.AspNetCore.DataProtection;
+        using Microsoft.AspNetCore.Hosting;
         using Microsoft.AspNetCore.Mvc.Testing;
+        using Microsoft.Extensions.DependencyInjection;
 
         static class Tests
         {
