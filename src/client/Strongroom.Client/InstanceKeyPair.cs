@@ -4,7 +4,7 @@ namespace Strongroom.Client;
 
 /// <summary>
 /// The Ed25519 key pair of one instance (RFC 8032). The client generates it at startup and never stores it, or the application provides it.
-/// A login ticket is valid only together with this key. .NET 11 has no Ed25519, and BouncyCastle's works on every system.
+/// A login ticket is valid only together with this key. .NET has no Ed25519, and BouncyCastle's works on every system.
 /// </summary>
 internal sealed class InstanceKeyPair : IDisposable
 {

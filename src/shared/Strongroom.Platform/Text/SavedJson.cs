@@ -37,7 +37,7 @@ public static class SavedJson
         );
         try
         {
-            return JsonSerializer.Deserialize(text, options.GetTypeInfo<T>());
+            return JsonSerializer.Deserialize(text, (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
         }
         catch (JsonException error)
         {
