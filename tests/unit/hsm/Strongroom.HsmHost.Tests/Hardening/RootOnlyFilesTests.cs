@@ -2,6 +2,7 @@ using System.Diagnostics;
 
 namespace Strongroom.HsmHost.Hardening;
 
+[SystemTest(Needs.Root)]
 public sealed class RootOnlyFilesTests
 {
     [Theory]
