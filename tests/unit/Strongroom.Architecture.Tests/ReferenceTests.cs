@@ -159,7 +159,7 @@ public sealed class ReferenceTests
 
     /// <summary>Only DiskSync reports a failed fsync as a SyncFailedException.</summary>
     [Fact]
-    public void No_code_uses_a_sync_call_that_hides_failures() =>
+    public void Only_DiskSync_syncs_files() =>
         Assert.Empty(NamesOf(project => project.Calls().Any(call => call is "RandomAccess.FlushToDisk" or "FileStream.Flush(Boolean)")));
 
     /// <summary>Each type on the way from <c>strongroom dev</c> to an unchecked request is created in one file.</summary>
