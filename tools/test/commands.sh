@@ -194,5 +194,5 @@ install_from_npm() { # FOLDER
     local npm_command=(install --no-package-lock)
     [ ! -f "tests/support/$1/package-lock.json" ] || npm_command=(ci)
     cp -r "tests/support/$1" artifacts/ &&
-        (cd "artifacts/$1" && npm "${npm_command[@]}" --no-audit --no-fund --ignore-scripts --fetch-retries=5)
+        (cd "artifacts/$1" && npm "${npm_command[@]}" --engine-strict --no-audit --no-fund --ignore-scripts --fetch-retries=5)
 }

@@ -14,7 +14,7 @@ Coverage=true RunAnalyzers=false sdk test --solution Strongroom.slnx --results-d
     --coverlet-include '[cloudhsm-cli]*' --coverlet-exclude-by-file '**/*.g.cs' --coverlet-exclude-by-file '**/tests/**' \
     --coverlet-single-hit --filter-not-namespace Strongroom.Architecture.Tests >"$out/tests.log" 2>&1
 code=$?
-sdk tool exec --yes dotnet-reportgenerator-globaltool@5.6.0 -- "-reports:$out/results/**/*.xml" "-targetdir:$out" \
+sdk tool exec --yes --allow-roll-forward dotnet-reportgenerator-globaltool@5.6.0 -- "-reports:$out/results/**/*.xml" "-targetdir:$out" \
     '-reporttypes:Html;TextSummary;Cobertura' >"$out/report.log" || fail "no report was written; see the logs in $out"
 
 grep -E '^[^ ]+ +[0-9.]+%$' "$out/Summary.txt" | awk '{ printf "%-26s %6s of the lines\n", $1, $2 }'
