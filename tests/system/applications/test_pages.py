@@ -32,6 +32,7 @@ def write_project(file: Path, *items: str, sdk: str = "Microsoft.NET.Sdk.Web") -
     file.parent.mkdir(exist_ok=True)
     file.write_text(f"""<Project Sdk="{sdk}">
       <PropertyGroup>
+        <OutputType>Exe</OutputType>
         <TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable>
         <TreatWarningsAsErrors>true</TreatWarningsAsErrors><NoWarn>NU1603</NoWarn><NuGetAudit>false</NuGetAudit><RunAnalyzers>false</RunAnalyzers>
         <RestorePackagesPath>../packages</RestorePackagesPath>
