@@ -38,7 +38,7 @@ internal sealed class OtlpReceiver(Uri to, string? caFile, (string Name, string 
         }
         catch (Exception e) when (e is HttpRequestException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
         {
-            throw new IOException(e.InnerException?.Message ?? e.Message, e);
+            throw new IOException(ConnectionFault.Describe(e), e);
         }
     }
 

@@ -64,7 +64,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
             when (e is IOException or SocketException or AuthenticationException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
         {
             await DisposeAsync();
-            var cause = e.InnerException?.Message ?? e.Message;
+            var cause = ConnectionFault.Describe(e);
             throw new IOException(e is OperationCanceledException ? $"no answer within {MaxWait.TotalSeconds:f0} s" : cause, e);
         }
     }

@@ -62,7 +62,7 @@ internal static class EtcdErrors
             return new(unreadable.Message, DidNothing: true, Lasts: true);
         }
 
-        if (causes.OfType<AuthenticationException>().FirstOrDefault() is { } untrusted)
+        if (causes.OfType<AuthenticationException>().LastOrDefault() is { } untrusted)
         {
             return new($"its certificate does not fit {location.Ca} or its address ({untrusted.Message})", DidNothing: true, Lasts: true);
         }

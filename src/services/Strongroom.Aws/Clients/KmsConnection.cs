@@ -87,7 +87,7 @@ public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, K
         }
         catch (HttpRequestException failed)
         {
-            throw new KmsClientException($"The KMS at {access.Endpoint} does not answer: {failed.InnerException?.Message ?? failed.Message}")
+            throw new KmsClientException($"The KMS at {access.Endpoint} does not answer: {ConnectionFault.Describe(failed)}")
             {
                 IsTransient = failed.InnerException is not AuthenticationException,
             };

@@ -65,7 +65,7 @@ internal sealed class XksProxy(ProxySettings settings, string region, ProxyNetwo
         catch (HttpRequestException failed)
         {
             var error = failed.InnerException is AuthenticationException ? ProxyRefusal.Tls : ProxyRefusal.Unreachable;
-            throw new ProxyRefusal(error, $"{target}: {failed.InnerException?.Message ?? failed.Message}");
+            throw new ProxyRefusal(error, $"{target}: {ConnectionFault.Describe(failed)}");
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or FormatException)
         {

@@ -45,7 +45,7 @@ public sealed class RemoteControlPlane : IControlPlane, IDisposable
         }
         catch (Exception failed) when (failed is HttpRequestException or JsonException or TaskCanceledException && !cancel.IsCancellationRequested)
         {
-            throw new RefusalException($"{_http.BaseAddress} gave no answer: {(failed.InnerException ?? failed).Message.TrimEnd('.')}.", inner: failed);
+            throw new RefusalException($"{_http.BaseAddress} gave no answer: {ConnectionFault.Describe(failed).TrimEnd('.')}.", inner: failed);
         }
     }
 
