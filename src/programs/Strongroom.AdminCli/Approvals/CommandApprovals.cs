@@ -120,14 +120,10 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         }
     }
 
-    /// <summary>Runs a repeatable procedure that opens its own requests, which ask for no certificates.</summary>
-    public Task RunProcedureAsync(string purpose, Func<bool, Task> procedure, CancellationToken cancel) =>
-        RunProcedureAsync(purpose, procedure, answer: "", cancel);
-
     /// <summary>Runs a repeatable procedure that opens its own requests.</summary>
     /// <param name="procedure">Gets true if it may wait for admins who use <c>strongroom approve</c>.</param>
     /// <param name="answer">The certificates that its request asks for; or empty.</param>
-    public Task RunProcedureAsync(string purpose, Func<bool, Task> procedure, string answer, CancellationToken cancel)
+    public Task RunProcedureAsync(string purpose, Func<bool, Task> procedure, CancellationToken cancel, string answer = "")
     {
         if (Waits)
         {
@@ -238,6 +234,10 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
             await RequestApprover.RunApprovedAsync(request, operation);
         }
     }
+
+    /// <summary>Calls <see cref="RunInLoginAsync"/> with the quorum for changes of the cluster, such as those of its KMS servers.</summary>
+    public Task ChangeClusterAsync(HsmClient admin, ApprovedChange change, Func<Task> operation, CancellationToken cancel) =>
+        RunInLoginAsync(new AdminApprovals(admin, QuorumService.Cluster), change, operation, cancel);
 
     /// <summary>Like <see cref="RunAsync"/>, but several passwords also approve the requests of steps that send no credentials, such as a new right.</summary>
     public Task RunWithRequestsAsync(Func<Task> work, CancellationToken cancel) =>

@@ -36,8 +36,7 @@ internal static class QuorumCommands
 
     private static async Task ShowAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var clusters = new ClusterControl(parsed.Layout());
-        await using var client = await clusters.ConnectAsync(clusters.Find(parsed.GetValue(ClusterCommand.Cluster)), cancel);
+        await using var client = await new ClusterControl(parsed.Layout()).ConnectAsync(parsed.FindCluster(), cancel);
         var quorum = await client.GetQuorumSettingsAsync(cancel);
         var users = await client.ListUsersAsync(cancel);
         var approvingAdmins = users.Where(user => user is { Role: (ulong)Role.Admin, Approves: true });

@@ -40,7 +40,8 @@ internal sealed class TypedCredentials(ParseResult parsed, Func<string, byte[]?>
         AdminCredentialsInput.Read(parsed, _credentials, ReadPassword);
         await new AdminPasswordCheck(parsed.Layout(), Screen.Progress).BeforeChangeAsync(cluster, [.. _credentials.Skip(1)], cancel);
         var clusters = new ClusterControl(parsed.Layout());
-        var client = await UserLogin.LoginAsync(clusters, cluster, role, name, loginPasswordForms!, SignAsync, cancel);
+        var sign = SecondFactorLogin.Signer(parsed, name, cancel);
+        var client = await UserLogin.LoginAsync(clusters, cluster, role, name, loginPasswordForms!, sign, cancel);
 
         try
         {
@@ -56,11 +57,6 @@ internal sealed class TypedCredentials(ParseResult parsed, Func<string, byte[]?>
         {
             await client.DisposeAsync();
             throw;
-        }
-
-        Task<ReadOnlyMemory<byte>> SignAsync(ReadOnlyMemory<byte> challenge)
-        {
-            return SecondFactorLogin.SignAsync(parsed, name, challenge, cancel);
         }
 
         byte[] ReadPassword(string user, string? file)

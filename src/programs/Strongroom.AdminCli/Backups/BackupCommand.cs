@@ -47,7 +47,7 @@ internal static class BackupCommand
     {
         var layout = parsed.Layout();
         var clusters = new ClusterControl(layout);
-        var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
+        var cluster = parsed.FindCluster();
         var region = parsed.GetValue(Region);
         var options = new BackupOptions
         {

@@ -1,4 +1,3 @@
-using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Servers.Endpoint;
 
@@ -63,10 +62,10 @@ internal static class BackupRepositoryOptions
             [
                 StoredName,
                 store.Store,
-                .. RootOfTrustOptions.Pair(Endpoint, store.S3Endpoint),
-                .. RootOfTrustOptions.Pair(SignedFor, store.Bucket is null ? null : store.S3Region),
-                .. RootOfTrustOptions.Pair(Credentials, store.Credentials),
-                .. RootOfTrustOptions.Pair(Authorities, parsed.GetValue(Authorities) is { } file ? Path.GetFullPath(file) : null),
+                .. OptionWords.Of(Endpoint, store.S3Endpoint),
+                .. OptionWords.Of(SignedFor, store.Bucket is null ? null : store.S3Region),
+                .. OptionWords.Of(Credentials, store.Credentials),
+                .. OptionWords.OfPath(parsed, Authorities),
             ];
 
     /// <summary>Returns the repository that --repository names. Null if that option is not given.</summary>

@@ -178,11 +178,7 @@ internal static class RestoreCommand
             string[] drillOption = backupOptions.WithoutRegionStore ? [ReleasedDrillOption] : [];
             var store = options.Machine is not null ? null : StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
             passphrase ??= ReadRootsPassphrase(parsed, pod, ceremony, backup.Cluster);
-            var newHsm = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, backupOptions.Address, store)
-            {
-                Options = NewHsmOptions.Given(parsed),
-                Given = NewHsmOptions.ListTyped(parsed),
-            };
+            var newHsm = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, backupOptions.Address, store).WithTypedOptions(parsed);
             var input = new RestoreInput(path, backup, newHsm, backupOptions)
             {
                 RootsPassphrase = [.. passphrase ?? []],
@@ -221,14 +217,14 @@ internal static class RestoreCommand
     internal static string[] OptionsToContinue(ParseResult parsed, string path) =>
         [
             .. BackupRepositoryOptions.Again(parsed),
-            .. RootOfTrustOptions.Pair(Backup, parsed.GetValue(BackupRepositoryOptions.From) is null ? path : parsed.GetValue(Backup)),
-            .. RootOfTrustOptions.Pair(Cluster, parsed.GetValue(Cluster)),
+            .. OptionWords.Of(Backup, parsed.GetValue(BackupRepositoryOptions.From) is null ? path : parsed.GetValue(Backup)),
+            .. OptionWords.Of(parsed, Cluster),
             .. parsed.GetValue(Key) is { } key ? [ReleasedKeyOption, Path.GetFullPath(key)] : Array.Empty<string>(),
-            .. RootOfTrustOptions.Pair(RootKey, parsed.GetValue(RootKey) is { } file ? Path.GetFullPath(file) : null),
-            .. RootOfTrustOptions.Pair(Address, parsed.GetValue(Address)?.ToString()),
+            .. OptionWords.OfPath(parsed, RootKey),
+            .. OptionWords.Of(Address, parsed.GetValue(Address)?.ToString()),
             .. new[] { WithoutKms, ReplaceEndpoint }.Where(parsed.GetValue).Select(option => option.Name),
-            .. RootOfTrustOptions.Pair(RootOfTrust, parsed.GetValue(RootOfTrust)),
-            .. RootOfTrustOptions.Pair(Zone, parsed.IsGiven(Zone) ? parsed.GetValue(Zone) : null),
+            .. OptionWords.Of(parsed, RootOfTrust),
+            .. OptionWords.Of(Zone, parsed.IsGiven(Zone) ? parsed.GetValue(Zone) : null),
             .. StoreOption.ArgumentsToResume(parsed),
             .. NewHsmOptions.Given(parsed),
             .. RootsOption.Again(parsed),

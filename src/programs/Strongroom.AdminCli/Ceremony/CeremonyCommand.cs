@@ -95,7 +95,7 @@ internal static class CeremonyCommand
         }
         finally
         {
-            Array.ForEach(forms, form => CryptographicOperations.ZeroMemory(form));
+            TypedText.ClearForms(forms, except: null);
         }
     }
 
@@ -134,15 +134,15 @@ internal static class CeremonyCommand
         var passphrase = new AuthorityPassphrase(Path.GetFullPath(parsed.GetValue(Folder)!), customerCa);
         passphrase.RequireKeys();
         var oldForms = ReadPassphraseForms(parsed);
-        byte[] newPassphrase = [];
         try
         {
-            newPassphrase = SecretInput.Read(parsed.GetValue(NewPassphraseFile), "New passphrase of the identity CAs", confirm: true);
+            var newPassphrase = SecretInput.Read(parsed.GetValue(NewPassphraseFile), "New passphrase of the identity CAs", confirm: true);
+            using var clearedOnExit = new ClearedBytes(newPassphrase);
             passphrase.Change(oldForms, newPassphrase, Screen.Progress);
         }
         finally
         {
-            Array.ForEach([newPassphrase, .. oldForms], secret => CryptographicOperations.ZeroMemory(secret));
+            TypedText.ClearForms(oldForms, except: null);
         }
 
         if (customerCa is null)

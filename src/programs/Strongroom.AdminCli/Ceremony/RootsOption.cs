@@ -115,9 +115,5 @@ internal static class RootsOption
     }
 
     /// <summary>Returns the given options for the identity CAs, for a command that continues this one.</summary>
-    public static IEnumerable<string> Again(ParseResult parsed) =>
-        [
-            .. parsed.GetValue(Folder) is { } folder ? ["--ceremony", Path.GetFullPath(folder)] : Array.Empty<string>(),
-            .. parsed.GetValue(PassphraseFile) is { } file ? ["--ceremony-passphrase-file", Path.GetFullPath(file)] : Array.Empty<string>(),
-        ];
+    public static IEnumerable<string> Again(ParseResult parsed) => [.. OptionWords.OfPath(parsed, Folder), .. OptionWords.OfPath(parsed, PassphraseFile)];
 }

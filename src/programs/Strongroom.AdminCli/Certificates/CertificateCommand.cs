@@ -108,10 +108,6 @@ internal static class CertificateCommand
             )
         );
 
-    /// <summary>Prints a warning for each certificate that needs attention, and how to renew it.</summary>
-    public static void Warn(Layout layout, IEnumerable<DatedCertificate> certificates) =>
-        Status.FindingText.Show(CertificateRules.Find(layout, certificates, DateTimeOffset.UtcNow), Screen.Warning);
-
     private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
@@ -126,7 +122,7 @@ internal static class CertificateCommand
         }
 
         Screen.Table(headings, certificates, RowOf);
-        Warn(layout, certificates);
+        Status.FindingText.Show(CertificateRules.Find(layout, certificates, DateTimeOffset.UtcNow), Screen.Warning);
 
         Cell[] JsonRowOf(DatedCertificate certificate) => [.. RowOf(certificate), certificate.Source, certificate.Renewal(layout, now)];
 
@@ -220,7 +216,7 @@ internal static class CertificateCommand
 
         Screen.Done($"the identity CAs in {ceremony} are renewed");
         Screen.Line("Next, on each machine with HSMs:");
-        var clusterOption = RootOfTrustOptions.Pair(ClusterCommand.Cluster, parsed.GetValue(ClusterCommand.Cluster));
+        var clusterOption = OptionWords.Of(parsed, ClusterCommand.Cluster);
         Screen.Command(OwnCommand.In(layout, "hsm certificate renew", [.. clusterOption, "--ceremony", ceremony]));
     }
 

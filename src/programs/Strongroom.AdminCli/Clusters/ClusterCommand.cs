@@ -127,13 +127,7 @@ internal static class ClusterCommand
         var cluster = parsed.FindCluster();
         var certificates = await new ClusterControl(parsed.Layout()).GetCertificatesAsync(cluster, cancel);
         string[] paths = [.. ClusterFiles.Write(Path.GetFullPath(parsed.GetValue(OutFolder)!), cluster.Cluster, certificates)];
-        if (parsed.WantsJson())
-        {
-            Results.Print(paths, PrintedJson.Default.StringArray);
-            return;
-        }
-
-        Array.ForEach(paths, Screen.Line);
+        Results.PrintLines(parsed, paths);
     }
 
     private static async Task InitializeAsync(ParseResult parsed, CancellationToken cancel)

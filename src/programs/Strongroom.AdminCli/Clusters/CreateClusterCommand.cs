@@ -48,10 +48,8 @@ internal static class CreateClusterCommand
         var address = parsed.GetValue(AddressOption.Address);
         var firstHsm = new NewHsm(rootOfTrust, parsed.GetValue(Zone)!, ceremony, address, etcd?.StoreOf(cluster.Id))
         {
-            Options = NewHsmOptions.Given(parsed),
-            Given = NewHsmOptions.ListTyped(parsed),
             Mark = UnfinishedCommand.ClusterCreate,
-        };
+        }.WithTypedOptions(parsed);
         var commandToContinue = OwnCommand.In(layout, "cluster create", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
         var provisioner = new HsmProvisioner(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
         var choices = new UnclaimedCluster(cluster, firstHsm, commandToContinue, passphrase);

@@ -1,5 +1,6 @@
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.AdminCli.Clusters;
 
@@ -25,13 +26,16 @@ internal static class NewHsmOptions
 
     public static Option[] All => [.. RootOfTrustOptions.Details, Module, Config, Certificate];
 
+    /// <summary>Adds the options for strongroom-hsm, and those that a repeated command must not contradict.</summary>
+    public static NewHsm WithTypedOptions(this NewHsm hsm, ParseResult parsed) => hsm with { Options = Given(parsed), Given = ListTyped(parsed) };
+
     /// <summary>Returns the options that were given, as arguments of strongroom-hsm create.</summary>
     public static string[] Given(ParseResult parsed) =>
         [
             .. RootOfTrustOptions.Given(parsed),
-            .. RootOfTrustOptions.Pair(Module, parsed.GetValue(Module)),
-            .. RootOfTrustOptions.Pair(Config, parsed.GetValue(Config)),
-            .. RootOfTrustOptions.Pair(Certificate, parsed.GetValue(Certificate)?.ToString(CultureInfo.InvariantCulture)),
+            .. OptionWords.Of(parsed, Module),
+            .. OptionWords.Of(parsed, Config),
+            .. OptionWords.Of(Certificate, parsed.GetValue(Certificate)?.ToString(CultureInfo.InvariantCulture)),
         ];
 
     /// <summary>Returns all options of the command that were typed with one value.</summary>

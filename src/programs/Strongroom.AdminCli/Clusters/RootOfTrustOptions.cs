@@ -57,13 +57,10 @@ internal static class RootOfTrustOptions
     /// <summary>Returns the details that were given, as arguments of strongroom-hsm.</summary>
     public static string[] Given(ParseResult parsed) =>
         [
-            .. Pair(ShareSet, parsed.GetValue(ShareSet) is { Length: > 0 } set ? Path.GetFullPath(set) : null),
-            .. Pair(Tpm, parsed.GetValue(Tpm)),
-            .. Pair(Pcrs, parsed.GetValue(Pcrs)),
-            .. Pair(ExternalKey, parsed.GetValue(ExternalKey)),
-            .. Pair(Variables, parsed.GetValue(Variables) is { Length: > 0 } file ? Path.GetFullPath(file) : parsed.GetValue(Variables)),
+            .. parsed.GetValue(ShareSet) is "" ? [] : OptionWords.OfPath(parsed, ShareSet),
+            .. OptionWords.Of(parsed, Tpm),
+            .. OptionWords.Of(parsed, Pcrs),
+            .. OptionWords.Of(parsed, ExternalKey),
+            .. parsed.GetValue(Variables) is "" ? [Variables.Name, ""] : OptionWords.OfPath(parsed, Variables),
         ];
-
-    /// <summary>Returns an option with its value, or nothing if there is no value.</summary>
-    public static string[] Pair(Option option, string? value) => value is null ? [] : [option.Name, value];
 }

@@ -40,7 +40,6 @@ internal static class RotateKeyCommand
         };
         await (isSchedule ? rotation.ScheduleAsync(days, cancel) : rotation.RunAsync(cancel));
 
-        Task ChangeAsync(ApprovedChange change, Func<Task> operation) =>
-            approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.Cluster), change, operation, cancel);
+        Task ChangeAsync(ApprovedChange change, Func<Task> operation) => approvals.ChangeClusterAsync(admin, change, operation, cancel);
     }
 }

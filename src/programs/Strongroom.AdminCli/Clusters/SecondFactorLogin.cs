@@ -17,6 +17,9 @@ internal static class SecondFactorLogin
             HelpName = "FILE",
         };
 
+    public static Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>> Signer(ParseResult parsed, string user, CancellationToken cancel) =>
+        challenge => SignAsync(parsed, user, challenge, cancel);
+
     public static async Task<ReadOnlyMemory<byte>> SignAsync(ParseResult parsed, string user, ReadOnlyMemory<byte> challenge, CancellationToken cancel)
     {
         if (parsed.GetValue(Token) is not { } file)

@@ -44,7 +44,7 @@ internal static class ZeroizeCommand
             throw new RefusalException("Nothing was zeroized.");
         }
 
-        string[] reason = parsed.GetValue(Reason) is { } text ? ["--reason", text] : [];
+        var reason = OptionWords.Of(parsed, Reason);
         if (!await new TerminalHsmCommands().RunAsync(["zeroize", "--state", layout.Hsm(id), "--hsm", id.Value, .. reason], takesPassphrase: false, cancel))
         {
             throw new RefusalException($"The zeroization of {id} is not complete; the line above says why.", "Remove the cause, and repeat the command.");

@@ -160,7 +160,7 @@ internal static class EnrollCommands
 
         var sha256 = "";
         var certificates = approvals.AreChosen ? Certify(parsed, application) : "";
-        await approvals.RunProcedureAsync($"to admit {application.Hsm}", RunAsync, certificates, cancel);
+        await approvals.RunProcedureAsync($"to admit {application.Hsm}", RunAsync, cancel, certificates);
         return sha256;
 
         async Task RunAsync(bool mayWait)

@@ -26,37 +26,28 @@ internal static class HostCommands
             "host",
             "Offer other machines to the CloudHSM API, which then creates HSMs on them (docs/operate/etcd.md).",
             "strongroom host list",
-            Add(),
-            List(),
-            Remove()
+            DeploymentCommand.Create(
+                "create",
+                "Let the CloudHSM API create HSMs on another machine: CreateHsm for this zone then uses that machine. Works for clusters in etcd whose HSMs have the root of trust file. Strongroom must be installed there, and this user must be allowed to run it.",
+                "strongroom host create 10.0.0.12 --zone b --reach \"ssh strongroom@10.0.0.12\" --etcd-ca /etc/etcd/ca.crt --etcd-cert /etc/etcd/hsm-host.crt --etcd-key /etc/etcd/hsm-host.key",
+                AddAsync,
+                Address,
+                HsmMembersCommand.Zone,
+                Reach,
+                RemoteDirectory,
+                Ca,
+                Certificate,
+                Key
+            ),
+            DeploymentCommand.Create(
+                "list",
+                "List the other machines on which the CloudHSM API creates HSMs.",
+                "strongroom host list",
+                ListHosts,
+                CommandLineOptions.Json
+            ),
+            DeploymentCommand.Create("delete", "Stop creating HSMs on a machine.", "strongroom host delete 10.0.0.12", RemoveHost, Address)
         );
-
-    private static Command Add() =>
-        DeploymentCommand.Create(
-            "create",
-            "Let the CloudHSM API create HSMs on another machine: CreateHsm for this zone then uses that machine. Works for clusters in etcd whose HSMs have the root of trust file. Strongroom must be installed there, and this user must be allowed to run it.",
-            "strongroom host create 10.0.0.12 --zone b --reach \"ssh strongroom@10.0.0.12\" --etcd-ca /etc/etcd/ca.crt --etcd-cert /etc/etcd/hsm-host.crt --etcd-key /etc/etcd/hsm-host.key",
-            AddAsync,
-            Address,
-            HsmMembersCommand.Zone,
-            Reach,
-            RemoteDirectory,
-            Ca,
-            Certificate,
-            Key
-        );
-
-    private static Command List() =>
-        DeploymentCommand.Create(
-            "list",
-            "List the other machines on which the CloudHSM API creates HSMs.",
-            "strongroom host list",
-            ListHosts,
-            CommandLineOptions.Json
-        );
-
-    private static Command Remove() =>
-        DeploymentCommand.Create("delete", "Stop creating HSMs on a machine.", "strongroom host delete 10.0.0.12", RemoveHost, Address);
 
     private static async Task AddAsync(ParseResult parsed, CancellationToken cancel)
     {

@@ -68,11 +68,8 @@ internal static class HsmMembersCommand
         using var clearedOnExit = new ClearedBytes(passphrase);
         var credentials = approvals.AskAdminsIfChosen("to admit the HSM");
 
-        var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, parsed.GetValue(AddressOption.Address))
-        {
-            Options = NewHsmOptions.Given(parsed),
-            Given = NewHsmOptions.ListTyped(parsed),
-        };
+        var address = parsed.GetValue(AddressOption.Address);
+        var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, address).WithTypedOptions(parsed);
         var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
         await approvals.RunAsync(
             () => addition.AddAsync(parsed.GetValue(ClusterCommand.Cluster), wanted, passphrase, credentials, [.. RootsOption.Again(parsed)], cancel),

@@ -31,16 +31,5 @@ internal static class AccountCommands
         Results.Print(parsed, "account", account["AccountId"]);
     }
 
-    private static void List(ParseResult parsed)
-    {
-        var record = IamCommand.ReadRecord(parsed);
-        if (parsed.WantsJson())
-        {
-            Results.Print(record.Accounts, PrintedJson.Default.StringArray);
-        }
-        else
-        {
-            Array.ForEach(record.Accounts, Screen.Line);
-        }
-    }
+    private static void List(ParseResult parsed) => Results.PrintLines(parsed, IamCommand.ReadRecord(parsed).Accounts);
 }

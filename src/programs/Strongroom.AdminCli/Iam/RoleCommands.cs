@@ -143,19 +143,10 @@ internal static class RoleCommands
     private static void List(ParseResult parsed)
     {
         var record = IamCommand.ReadRecord(parsed);
-        if (parsed.WantsJson())
-        {
-            PrintedRole[] printed = [.. record.AllRoles().Select(role => Describe(record, role))];
-            Results.Print(printed, PrintedJson.Default.PrintedRoleArray);
-            return;
-        }
-
-        Screen.Table(["role", "longest session", "policies"], record.AllRoles(), role =>
-            [
-                role.Arn,
-                role.LongestSession.ToString(CultureInfo.InvariantCulture) + " s",
-                string.Join(", ", record.PoliciesOf(role).Select(policy => policy.Name)),
-            ]
-        );
+        PrintedRole[] roles = [.. record.AllRoles().Select(role => Describe(record, role))];
+        string[] headings = ["role", "longest session", "policies"];
+        Results.Print(parsed, roles, PrintedJson.Default.PrintedRoleArray, headings, RowOf);
     }
+
+    private static Cell[] RowOf(PrintedRole role) => [role.Arn, $"{role.LongestSession} s", string.Join(", ", role.Policies)];
 }

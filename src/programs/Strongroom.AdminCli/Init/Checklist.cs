@@ -103,17 +103,12 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
             );
         }
 
-        var service = ServiceUnit.Installed(layout);
-        if (service is not null && !ServiceHandOver.Follows && ServiceUnit.Running(layout) is null)
-        {
-            Screen.Line($"To let the service {service} run the deployment and write its backups, run as root:");
-            Screen.Command(new ServiceHandOver(layout, service).ByHand);
-        }
+        ServiceHandOver.ShowIfNeeded(layout, "run the deployment and write its backups");
 
         if (RootsOfTrust.NeedsPerson(answers.RootOfTrust!))
         {
             Screen.Line("After each start of this machine:");
-            if (service is null)
+            if (ServiceUnit.Installed(layout) is null)
             {
                 Screen.Command(OwnService.StartCommand(layout.Root));
             }

@@ -58,13 +58,13 @@ internal static partial class InitQuestions
             "With OpenSSL's FIPS provider, that module computes the algorithms, and the cluster refuses HSMs that have none. docs/security/fips.md says how to install it.",
             "Path of fips.so, or 'none'",
             answers => answers.FipsModule,
-            (answers, text) => answers with { FipsModule = text == InitAnswers.None ? text : Path.GetFullPath(text) }
+            (answers, text) => answers with { FipsModule = FullPathOrNone(text) }
         )
         {
             Applies = answers => answers.Mode == "FIPS",
             IsOptional = true,
             Default = _ => InitAnswers.None,
-            Fault = text => text == InitAnswers.None || File.Exists(text) ? null : $"{text} is not a file.",
+            Fault = text => text == InitAnswers.None ? null : FileFault(text),
             InputFile = text => text == InitAnswers.None ? null : text,
         },
         new(
@@ -76,7 +76,7 @@ internal static partial class InitQuestions
         )
         {
             Applies = answers => answers.FipsModule is not (null or InitAnswers.None),
-            Fault = text => File.Exists(text) ? null : $"{text} is not a file.",
+            Fault = FileFault,
             InputFile = text => text,
         },
         new(
@@ -106,11 +106,11 @@ internal static partial class InitQuestions
             "A file with lines NAME=VALUE contains the variables of the device's module, or the KMS's endpoint and access key.",
             $"File with the key's variables, or '{InitAnswers.None}'",
             answers => answers.ExternalKeyEnv,
-            (answers, text) => answers with { ExternalKeyEnv = text == InitAnswers.None ? text : Path.GetFullPath(text) }
+            (answers, text) => answers with { ExternalKeyEnv = FullPathOrNone(text) }
         )
         {
             Applies = answers => RootsOfTrust.IsExternal(answers.RootOfTrust),
-            Fault = text => text == InitAnswers.None || File.Exists(text) ? null : $"{text} is not a file.",
+            Fault = text => text == InitAnswers.None ? null : FileFault(text),
             InputFile = text => text == InitAnswers.None ? null : text,
         },
         new(
@@ -183,11 +183,7 @@ internal static partial class InitQuestions
             "The cluster is backed up every 24 hours. Backups on this machine are lost if the machine is lost, so name a folder on another disk or machine, or a bucket in S3 (s3://BUCKET/PREFIX).",
             "Folder or S3 bucket for the backups, or 'none'",
             answers => answers.Backups,
-            (answers, text) =>
-                answers with
-                {
-                    Backups = text == InitAnswers.None || text.Contains("://", StringComparison.Ordinal) ? text : Path.GetFullPath(text),
-                }
+            (answers, text) => answers with { Backups = text.Contains("://", StringComparison.Ordinal) ? text : FullPathOrNone(text) }
         )
         {
             Fault = text =>
@@ -265,6 +261,10 @@ internal static partial class InitQuestions
     private static bool IsS3(InitAnswers answers) => answers.Backups?.StartsWith("s3://", StringComparison.Ordinal) == true;
 
     private static bool IsAddress(string text) => text == InitAnswers.Local || IPAddress.TryParse(text, out _);
+
+    private static string FullPathOrNone(string text) => text == InitAnswers.None ? text : Path.GetFullPath(text);
+
+    private static string? FileFault(string text) => File.Exists(text) ? null : $"{text} is not a file.";
 
     private static string Beside(InitAnswers answers, string name) => Path.Combine(Path.GetDirectoryName(answers.Ceremony) ?? "/", name);
 

@@ -60,6 +60,17 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     /// <summary>The same step as a command for root, without the backup.</summary>
     public string ByHand => $"systemctl enable --now {service}";
 
+    /// <summary>Shows <see cref="ByHand"/> if a service is installed but does not run, and no hand-over follows.</summary>
+    /// <param name="purpose">Completes "To let the service …".</param>
+    public static void ShowIfNeeded(Layout layout, string purpose)
+    {
+        if (ServiceUnit.Installed(layout) is { } service && !Follows && ServiceUnit.Running(layout) is null)
+        {
+            Screen.Line($"To let the service {service} {purpose}, run as root:");
+            Screen.Command(new ServiceHandOver(layout, service).ByHand);
+        }
+    }
+
     /// <summary>Starts the service. After init, also backs up and invites machines. Returns the exit code.</summary>
     public async Task<int> RunAsync(CancellationToken cancel)
     {

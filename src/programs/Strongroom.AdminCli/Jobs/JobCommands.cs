@@ -41,11 +41,10 @@ internal static class JobCommands
     public static JobRun Begin(ParseResult parsed, DeployedCluster? cluster = null) =>
         new(parsed.Layout(), cluster ?? parsed.FindCluster(), new TerminalHsmCommands(), Screen.Progress);
 
-    /// <summary>Runs a job, and obtains the approvals for it.</summary>
-    /// <param name="answer">Returns the certificates that the request asks for, if passwords or a file approve it.</param>
-    public static async Task RunApprovedAsync(ParseResult parsed, JobRun run, Func<Task> job, CancellationToken cancel, Func<Task<string>>? answer = null)
+    /// <summary>Runs a job whose request asks for no certificates, and obtains the approvals for it.</summary>
+    public static async Task RunApprovedAsync(ParseResult parsed, JobRun run, Func<Task> job, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);
-        await approvals.RunJobAsync(job, run.HasQuorum, answer ?? (() => Task.FromResult("")), cancel);
+        await approvals.RunJobAsync(job, run.HasQuorum, answer: () => Task.FromResult(""), cancel);
     }
 }

@@ -41,7 +41,7 @@ internal static class RenewCertificatesCommand
         byte[]? passphrase = null;
         try
         {
-            await JobCommands.RunApprovedAsync(parsed, run, () => job.RunAsync(cancel), cancel, AnswerAsync);
+            await approvals.RunJobAsync(() => job.RunAsync(cancel), run.HasQuorum, AnswerAsync, cancel);
         }
         finally
         {

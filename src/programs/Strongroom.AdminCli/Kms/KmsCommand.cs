@@ -1,8 +1,6 @@
 using System.Globalization;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.Client;
-using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Servers.Kms.Enrolling;
@@ -68,19 +66,13 @@ internal static class KmsCommand
         return kms;
     }
 
-    /// <summary>
-    /// Changes which servers may use the KMS keys, or which deployments may get them. Asks for approvals if the cluster's quorum requires them.
-    /// </summary>
-    public static Task ChangeAsync(CommandApprovals approvals, HsmClient admin, ApprovedChange change, Func<Task> operation, CancellationToken cancel) =>
-        approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.Cluster), change, operation, cancel);
-
     private static async Task CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);
         var enrolment = new KmsEnrolment(
             parsed.Layout(),
             () => approvals.LoginAsync(Role.Admin, cancel),
-            (admin, change, enrol) => ChangeAsync(approvals, admin, change, enrol, cancel),
+            (admin, change, enrol) => approvals.ChangeClusterAsync(admin, change, enrol, cancel),
             Screen.Progress,
             TimeProvider.System
         );
@@ -127,7 +119,7 @@ internal static class KmsCommand
         var withdrawal = new KmsServerWithdrawal(
             parsed.Layout(),
             admin,
-            (change, operation) => ChangeAsync(approvals, admin, change, operation, cancel),
+            (change, operation) => approvals.ChangeClusterAsync(admin, change, operation, cancel),
             Screen.Progress
         );
         await withdrawal.RunAsync(parsed.GetValue(Name)!, cancel);

@@ -112,7 +112,7 @@ internal static class KmsPartnerCommands
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var name = parsed.GetValue(Name)!;
         var change = new ApprovedChange(ApprovedOperation.EnrolKeyPartner, name) { Key = PartnerAddress.KeyOf(address) };
-        await KmsCommand.ChangeAsync(approvals, admin, change, () => admin.EnrolKeyPartnerAsync(name, address, cancel), cancel);
+        await approvals.ChangeClusterAsync(admin, change, () => admin.EnrolKeyPartnerAsync(name, address, cancel), cancel);
         var enrolled = (await admin.ListKeyPartnersAsync(cancel)).Partners.First(partner => partner.Name == name);
         Screen.Done($"multi-Region keys may be sent to {name} and taken from it");
         Screen.Line($"It signs with the key {Convert.ToHexStringLower(enrolled.PublicKey.Span)}.");
@@ -134,7 +134,7 @@ internal static class KmsPartnerCommands
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var name = parsed.GetValue(PartnerName)!;
         var change = new ApprovedChange(ApprovedOperation.WithdrawKeyPartner, name);
-        await KmsCommand.ChangeAsync(approvals, admin, change, () => admin.WithdrawKeyPartnerAsync(name, cancel), cancel);
+        await approvals.ChangeClusterAsync(admin, change, () => admin.WithdrawKeyPartnerAsync(name, cancel), cancel);
         Screen.Done($"no more keys are sent to {name} or taken from it");
     }
 

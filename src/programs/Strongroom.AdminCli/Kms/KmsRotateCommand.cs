@@ -32,7 +32,7 @@ internal static class KmsRotateCommand
         var rotation = new KmsRotation(
             parsed.Layout(),
             admin,
-            (change, operation) => KmsCommand.ChangeAsync(approvals, admin, change, operation, cancel),
+            (change, operation) => approvals.ChangeClusterAsync(admin, change, operation, cancel),
             Screen.Progress,
             TimeProvider.System
         );

@@ -6,7 +6,6 @@ using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Joining;
-using Strongroom.Deployment.Processes;
 
 namespace Strongroom.AdminCli.Machines;
 
@@ -34,11 +33,7 @@ internal static class JoinCommand
     {
         var layout = parsed.Layout();
         var inviter = AddressOption.Parse(parsed.GetValue(Inviter));
-        var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, layout.Ceremony, parsed.GetValue(Address))
-        {
-            Options = NewHsmOptions.Given(parsed),
-            Given = NewHsmOptions.ListTyped(parsed),
-        };
+        var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, layout.Ceremony, parsed.GetValue(Address)).WithTypedOptions(parsed);
         var token = JoinToken.Parse(parsed.GetValue(Token)!);
         var name = MachineOptions.NameOf(parsed);
         var commands = new TerminalHsmCommands();
@@ -46,11 +41,7 @@ internal static class JoinCommand
         {
             Waits = !parsed.GetValue(MachineOptions.NoWait),
         }.RunAsync(cancel);
-        if (ServiceUnit.Installed(layout) is { } service && !ServiceHandOver.Follows && ServiceUnit.Running(layout) is null)
-        {
-            Screen.Line($"To let the service {service} run this machine, also after a restart, run as root:");
-            Screen.Command(new ServiceHandOver(layout, service).ByHand);
-        }
+        ServiceHandOver.ShowIfNeeded(layout, "run this machine, also after a restart");
 
         Screen.Line((await MachinesReader.ReadAsync(MachineList.Require(layout), cancel)).Summary);
     }

@@ -66,7 +66,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         var reader = new StatusReader(layout);
         var passphraseFile = systemd.PassphraseFile;
         var began = Environment.TickCount64;
-        var reportedText = (string?)null;
+        string? reportedText = null;
         if (systemd.Listens || systemd.HasCredentialFolder)
         {
             // The supervisor must keep the HSMs running, whatever fails here.

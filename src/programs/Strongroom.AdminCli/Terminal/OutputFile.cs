@@ -27,7 +27,7 @@ internal sealed partial class OutputFile : IDisposable
             {
                 Mode = FileMode.Create,
                 Access = FileAccess.Write,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+                UnixCreateMode = PrivateFile.OwnerOnly,
             };
             _draft = new FileStream(Draft, options);
         }

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
@@ -8,6 +7,8 @@ namespace Strongroom.AdminCli.Terminal;
 /// <summary>Prints lists: a table for people, or with <c>--json</c> one document for programs. The names in the document are the table's headings.</summary>
 internal static class Results
 {
+    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
+
     public static void Print(ParseResult parsed, IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
     {
         if (parsed.WantsJson())
@@ -51,13 +52,26 @@ internal static class Results
         }
     }
 
+    /// <summary>Prints each text in a line of its own, or with <c>--json</c> an array.</summary>
+    public static void PrintLines(ParseResult parsed, string[] texts)
+    {
+        if (parsed.WantsJson())
+        {
+            Print(texts, PrintedJson.Default.StringArray);
+        }
+        else
+        {
+            Array.ForEach(texts, Screen.Line);
+        }
+    }
+
     /// <summary>Prints texts in one line after their title, or with <c>--json</c> as an array.</summary>
     /// <param name="none">The line for an empty list.</param>
     public static void PrintList(ParseResult parsed, IReadOnlyList<string> texts, string title, string none)
     {
         if (parsed.WantsJson())
         {
-            Print(new JsonArray([.. texts.Select(text => (JsonNode)text)]));
+            Print([.. texts], PrintedJson.Default.StringArray);
         }
         else
         {
@@ -65,16 +79,7 @@ internal static class Results
         }
     }
 
-    public static void Print(JsonNode document)
-    {
-        using var text = new MemoryStream();
-        using (var writer = new Utf8JsonWriter(text, new JsonWriterOptions { Indented = true }))
-        {
-            document.WriteTo(writer);
-        }
-
-        Screen.Line(Encoding.UTF8.GetString(text.ToArray()));
-    }
+    public static void Print(JsonNode document) => Screen.Line(document.ToJsonString(Indented));
 
     /// <summary>Converts the rows to objects. The heading <c>KMS key</c> becomes the name <c>kms_key</c>.</summary>
     public static JsonArray ToJson(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)

@@ -30,9 +30,6 @@ internal static class Screen
 
     public static void Done(string text) => Detail($"ok  {text}", $"[green]✓[/] {text}");
 
-    /// <summary>Prints the result of a step and the time since the timestamp <paramref name="began"/>.</summary>
-    public static void Step(string result, long began) => Progress.Step(result, TimeProvider.System.GetElapsedTime(began));
-
     /// <summary>Does the same as <see cref="Done"/>, but a <see cref="Transcript"/> does not hide the line.</summary>
     public static void StepResult(string text)
     {

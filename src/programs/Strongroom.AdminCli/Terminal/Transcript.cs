@@ -46,7 +46,7 @@ internal sealed class Transcript : IDisposable
     }
 
     /// <summary>Shows that a step is finished, with the time since the step before it.</summary>
-    public void Finish(string result) => Screen.Step(result, _stepBegan);
+    public void Finish(string result) => Screen.Progress.Step(result, TimeProvider.System.GetElapsedTime(_stepBegan));
 
     public void Dispose()
     {

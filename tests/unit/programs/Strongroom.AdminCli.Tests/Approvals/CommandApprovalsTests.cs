@@ -23,7 +23,7 @@ public sealed class CommandApprovalsTests
         using var approvals = new CommandApprovals(Parse(line));
 
         var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
-            approvals.RunProcedureAsync("to test", _ => throw new InvalidOperationException(), "", TestContext.Current.CancellationToken)
+            approvals.RunProcedureAsync("to test", _ => throw new InvalidOperationException(), TestContext.Current.CancellationToken)
         );
 
         Assert.Contains(cause, refusal.Message, StringComparison.Ordinal);
@@ -88,7 +88,7 @@ public sealed class CommandApprovalsTests
         using var approvals = new CommandApprovals(command.Parse(line));
         bool? seen = null;
 
-        await approvals.RunProcedureAsync("to test", mayWait => Task.FromResult(seen = mayWait), "", TestContext.Current.CancellationToken);
+        await approvals.RunProcedureAsync("to test", mayWait => Task.FromResult(seen = mayWait), TestContext.Current.CancellationToken);
 
         Assert.Equal(waits, seen);
     }

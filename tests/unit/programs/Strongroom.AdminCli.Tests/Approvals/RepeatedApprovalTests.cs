@@ -132,7 +132,7 @@ public sealed class RepeatedApprovalTests
             {
                 "operation" => approvals.RunAsync(WorkAsync, cancel),
                 "requests" => approvals.RunWithRequestsAsync(WorkAsync, cancel),
-                "procedure" => approvals.RunProcedureAsync("to test", _ => WorkAsync(), "", cancel),
+                "procedure" => approvals.RunProcedureAsync("to test", _ => WorkAsync(), cancel),
                 _ => approvals.RunJobAsync(WorkAsync, hasQuorum: work == "job", AnswerAsync, cancel),
             };
         });
