@@ -53,7 +53,7 @@ public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvi
 
     private async Task<SentEvidence> CollectAsync(EvidenceQuery query, string folder, CancellationToken cancel)
     {
-        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
 
         // Other clusters can belong to other accounts, which must not learn about the whole deployment.
         var clusters = DeploymentFile.Read(layout).Clusters;

@@ -108,45 +108,63 @@ internal sealed class LogHistory
 
         foreach (var entry in log.SignedEntries())
         {
-            var isInPeriod = Period.Contains(entry.Event.Time);
             if (previous is null)
             {
                 FirstEntries[log.Hsm] = entry;
             }
-            else if (!log.IsRestoreTest && previous.Event.Time - entry.Event.Time >= MinClockStep && (isInPeriod || Period.Contains(previous.Event.Time)))
-            {
-                ClockSteps.Add((previous, entry));
-            }
 
-            outline.Take(entry);
-            if (!log.IsRestoreTest && isInPeriod && entry.Subject.Role == KmsServerRole)
+            if (log.IsRestoreTest)
             {
-                KmsServers.Add(entry.Subject.User);
+                TakeOfRestoreTest(log.Hsm, entry);
             }
-
-            if (!log.IsRestoreTest && entry.Event is { Operation: AuditOperation.AuditRead, Result: 0, Detail: not "" })
+            else
             {
-                Receipts.Add(entry.Event.Detail);
+                outline.Take(entry);
+                TakeOfCluster(entry, previous);
             }
 
             previous = entry;
-            if (!log.IsRestoreTest && ShownEvents.Find(entry.Event.Operation) is { } shown)
-            {
-                Take(entry, shown.Topic, isInPeriod);
-            }
-            else if (isInPeriod && entry.Event.Operation == AuditOperation.RestoreEnd)
-            {
-                RestoreTests.Add(entry);
-            }
-            else if (log.IsRestoreTest && IsKeyUse(entry.Event))
-            {
-                TestedKeys.TryAdd((log.Hsm, entry.Subject.Role == KmsServerRole), entry);
-            }
         }
 
         if (previous is not null)
         {
             LastEntries[log.Hsm] = previous;
+        }
+    }
+
+    private void TakeOfRestoreTest(string hsm, AuditEntry entry)
+    {
+        if (entry.Event.Operation == AuditOperation.RestoreEnd && Period.Contains(entry.Event.Time))
+        {
+            RestoreTests.Add(entry);
+        }
+        else if (IsKeyUse(entry.Event))
+        {
+            TestedKeys.TryAdd((hsm, entry.Subject.Role == KmsServerRole), entry);
+        }
+    }
+
+    private void TakeOfCluster(AuditEntry entry, AuditEntry? previous)
+    {
+        var isInPeriod = Period.Contains(entry.Event.Time);
+        if (previous is not null && previous.Event.Time - entry.Event.Time >= MinClockStep && (isInPeriod || Period.Contains(previous.Event.Time)))
+        {
+            ClockSteps.Add((previous, entry));
+        }
+
+        if (isInPeriod && entry.Subject.Role == KmsServerRole)
+        {
+            KmsServers.Add(entry.Subject.User);
+        }
+
+        if (entry.Event is { Operation: AuditOperation.AuditRead, Result: 0, Detail: not "" })
+        {
+            Receipts.Add(entry.Event.Detail);
+        }
+
+        if (ShownEvents.Find(entry.Event.Operation) is { } shown)
+        {
+            Take(entry, shown.Topic, isInPeriod);
         }
     }
 

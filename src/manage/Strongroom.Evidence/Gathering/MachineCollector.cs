@@ -33,7 +33,7 @@ internal sealed class MachineCollector(Layout layout, string cluster, HealthRead
         if (Array.Find(DeploymentFile.Read(layout).Clusters, entry => entry.Cluster == cluster)?.Member is { Name: var name })
         {
             var text = $"Each machine keeps the results of its own backup tests, also of failed ones. This report has those of the machine {name}.";
-            yield return new(text, EvidenceStatement.Observed, new JsonObject { ["tests_of_machine"] = name }) { NeedsAttention = true };
+            yield return EvidenceStatement.Warning(text, EvidenceStatement.Observed, new JsonObject { ["tests_of_machine"] = name });
         }
     }
 

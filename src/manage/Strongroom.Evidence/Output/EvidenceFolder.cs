@@ -24,7 +24,7 @@ internal sealed class EvidenceFolder : IDisposable
         try
         {
             // The logs name users, addresses and keys, and only admins may read them.
-            Directory.CreateDirectory(Draft, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            Directory.CreateDirectory(Draft, PrivateFile.OwnerOnlyDirectory);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

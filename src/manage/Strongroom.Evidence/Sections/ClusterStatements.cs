@@ -75,7 +75,7 @@ internal static class ClusterStatements
         };
         if (hsm.Info is not { } info)
         {
-            return new EvidenceStatement($"{id} at {address} in zone {zone} does not answer.", EvidenceStatement.Observed, facts) { NeedsAttention = true };
+            return EvidenceStatement.Warning($"{id} at {address} in zone {zone} does not answer.", EvidenceStatement.Observed, facts);
         }
 
         facts["version"] = info.Version;

@@ -31,7 +31,7 @@ public sealed class ModuleMigration(string module, Func<string, byte[][]> askPin
             }
             finally
             {
-                Array.ForEach(forms, form => CryptographicOperations.ZeroMemory(form));
+                TypedText.ClearForms(forms, except: null);
             }
 
             var (source, target) = IsOut ? (ownToken, otherToken) : (otherToken, ownToken);

@@ -142,9 +142,14 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
 
     private MoveResult Replace(TokenObject key, string obstacle)
     {
-        if (!replaces || !KeyReplacement.IsPossible(key.Attributes))
+        if (!KeyReplacement.IsPossible(key.Attributes))
         {
-            return MoveResult.Stays(KeyReplacement.IsPossible(key.Attributes) ? $"{obstacle}; --replace generates a new key with its names" : obstacle);
+            return MoveResult.Stays(obstacle);
+        }
+
+        if (!replaces)
+        {
+            return MoveResult.Stays($"{obstacle}; --replace generates a new key with its names");
         }
 
         if (!report.IsDryRun)
