@@ -1,4 +1,3 @@
-using System.Formats.Asn1;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.Pkcs11;
 
@@ -11,6 +10,13 @@ namespace Strongroom.CloudHsmCli.Keys;
 /// </summary>
 internal static class KeyLength
 {
+    private const int Pkcs8OfEd25519 = 48; // RFC 8410, section 7
+
+    // The lengths of fixed fields in DER.
+    private const int Version = 3;
+    private const int RsaOidAndNull = 13;
+    private const int EcOid = 9;
+
     // FIPS 204, table 2: the lengths of the public and the private key in bytes.
     private static readonly Dictionary<ulong, (int Public, int Private)> MlDsa = new()
     {
@@ -42,7 +48,7 @@ internal static class KeyLength
                 return pointLength;
             }
 
-            return Curve.Of(curve.Span) is { IsEdwards: true } ? Pkcs8OfEd25519 : Pkcs8OfEc(curve.Span, pointLength);
+            return Curve.Of(curve.Span) is { IsEdwards: true } ? Pkcs8OfEd25519 : Pkcs8OfEc(curve.Length, pointLength);
         }
 
         if (read(Cka.ParameterSet) is { Length: > 0 } set && MlDsa.TryGetValue(AttributeValue.ReadNumber(set.Span), out var sizes))
@@ -53,76 +59,31 @@ internal static class KeyLength
         return null;
     }
 
-    private const int Pkcs8OfEd25519 = 48; // RFC 8410, section 7
-
-    // DER adds a zero byte if the highest bit is set: always for modulus and primes, and for half of the others.
+    // RSAPrivateKey (RFC 8017, A.1.2). DER adds a zero byte if the highest bit is set: always for modulus and primes,
+    // and for half of the others.
     private static int Pkcs8OfRsa(int modulus, int exponent)
     {
-        const byte high = 0x80;
-        const byte low = 0x01;
-        (int Size, byte First)[] integers =
-        [
-            (modulus, high), // n
-            (exponent, low), // e
-            (modulus, high), // d
-            (modulus / 2, high), // p
-            (modulus / 2, high), // q
-            (modulus / 2, high), // dP
-            (modulus / 2, low), // dQ
-            (modulus / 2, low), // qInv
-        ];
-        var key = new AsnWriter(AsnEncodingRules.DER);
-        using (key.PushSequence())
-        {
-            key.WriteInteger(0);
-            foreach (var (size, first) in integers)
-            {
-                key.WriteIntegerUnsigned(DummyInteger(size, first));
-            }
-        }
-
-        return Pkcs8("1.2.840.113549.1.1.1", writer => writer.WriteNull(), key.Encode());
+        var half = modulus / 2;
+        int[] integers = [modulus + 1, Math.Max(exponent, 1), modulus + 1, half + 1, half + 1, half + 1, half, half];
+        return Pkcs8(RsaOidAndNull, Der(Version + integers.Sum(Der)));
     }
 
-    private static int Pkcs8OfEc(ReadOnlySpan<byte> curve, int pointLength)
+    // ECPrivateKey (RFC 5915).
+    private static int Pkcs8OfEc(int curveLength, int pointLength)
     {
-        var key = new AsnWriter(AsnEncodingRules.DER);
-        using (key.PushSequence())
+        var privateKey = Der((pointLength - 1) / 2); // It is as long as one coordinate.
+        var publicKey = Der(Der(1 + pointLength)); // A tagged BIT STRING, whose first byte counts the unused bits.
+        return Pkcs8(EcOid + curveLength, Der(Version + privateKey + publicKey));
+    }
+
+    private static int Pkcs8(int algorithm, int key) => Der(Version + Der(algorithm) + Der(key));
+
+    // Returns the length of a DER value with its header. No key has 64 KiB.
+    private static int Der(int content) =>
+        content switch
         {
-            key.WriteInteger(1); // The version of ECPrivateKey (RFC 5915).
-            key.WriteOctetString(new byte[(pointLength - 1) / 2]); // The private key is as long as one coordinate.
-            using (key.PushSequence(new Asn1Tag(TagClass.ContextSpecific, 1)))
-            {
-                key.WriteBitString(new byte[pointLength]);
-            }
-        }
-
-        var parameters = curve.ToArray();
-        return Pkcs8("1.2.840.10045.2.1", writer => writer.WriteEncodedValue(parameters), key.Encode());
-    }
-
-    private static int Pkcs8(string algorithm, Action<AsnWriter> parameters, byte[] key)
-    {
-        var writer = new AsnWriter(AsnEncodingRules.DER);
-        using (writer.PushSequence())
-        {
-            writer.WriteInteger(0);
-            using (writer.PushSequence())
-            {
-                writer.WriteObjectIdentifier(algorithm);
-                parameters(writer);
-            }
-
-            writer.WriteOctetString(key);
-        }
-
-        return writer.GetEncodedLength();
-    }
-
-    private static byte[] DummyInteger(int size, byte first)
-    {
-        var bytes = new byte[Math.Max(size, 1)];
-        bytes[0] = first;
-        return bytes;
-    }
+            < 0x80 => 2 + content,
+            < 0x100 => 3 + content,
+            _ => 4 + content,
+        };
 }
