@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.CloudHsmCli.Attributes;
-using Strongroom.CloudHsmCli.Audit;
 
 namespace Strongroom.CloudHsmCli.Attestation;
 
@@ -17,7 +16,7 @@ internal static class AttestationChecks
 
     public static void RequireOneKey(X509Certificate2[] certificates) =>
         Require(
-            certificates.All(certificate => LogCertificates.KeySha256(certificate) == LogCertificates.KeySha256(certificates[0])),
+            certificates.All(certificate => ClusterTrust.KeySha256(certificate) == ClusterTrust.KeySha256(certificates[0])),
             "the identity's certificates are for different keys"
         );
 

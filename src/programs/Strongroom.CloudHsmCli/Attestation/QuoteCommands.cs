@@ -56,18 +56,14 @@ internal static class QuoteCommands
             ["nonce"] = Convert.ToHexStringLower(nonce),
             ["path"] = call.Need(Folder),
         };
-        var client = maker is null ? cluster.Single(hsm.Address) : cluster.Client.At(hsm.Address.Resolve(), TpmMakerCheck.AnswerWithin);
-        await using (client)
+        await using var client = maker is null ? cluster.Single(hsm.Address) : cluster.Client.At(hsm.Address.Resolve(), TpmMakerCheck.AnswerWithin);
+        var reply = await client.CallAsync<GetQuoteRequest, GetQuoteReply>(new(nonce), call.Cancel);
+        if (maker is not null)
         {
-            var reply = await client.CallAsync<GetQuoteRequest, GetQuoteReply>(new(nonce), call.Cancel);
-            if (maker is not null)
-            {
-                answer["tpm"] = await maker.RunAsync(client, reply.Key, call.Cancel);
-            }
-
-            await new QuoteFiles(call.Need(Folder)).WriteAsync(reply, call.Cancel);
+            answer["tpm"] = await maker.RunAsync(client, reply.Key, call.Cancel);
         }
 
+        await new QuoteFiles(call.Need(Folder)).WriteAsync(reply, call.Cancel);
         return answer;
     }
 

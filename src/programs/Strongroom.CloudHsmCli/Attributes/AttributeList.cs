@@ -8,15 +8,26 @@ internal sealed class AttributeList
 {
     private readonly List<WireAttribute> _attributes = [];
 
-    public static (KeyAttribute Attribute, string Value) Split(string assignment)
+    /// <summary>Splits each NAME=VALUE. Giving the same name twice is an error.</summary>
+    public static IEnumerable<(KeyAttribute Attribute, string Value)> Split(IEnumerable<string> assignments)
     {
-        var equals = assignment.IndexOf('=', StringComparison.Ordinal);
-        if (equals <= 0)
+        var givenNames = new HashSet<string>();
+        foreach (var assignment in assignments)
         {
-            throw new CommandRefusedException($"Write an attribute as NAME=VALUE, not {assignment}");
-        }
+            var equals = assignment.IndexOf('=', StringComparison.Ordinal);
+            if (equals <= 0)
+            {
+                throw new CommandRefusedException($"Write an attribute as NAME=VALUE, not {assignment}");
+            }
 
-        return (Named(assignment[..equals]), assignment[(equals + 1)..]);
+            var attribute = Named(assignment[..equals]);
+            if (!givenNames.Add(attribute.Name))
+            {
+                throw new CommandRefusedException($"The attribute {attribute.Name} is given twice");
+            }
+
+            yield return (attribute, assignment[(equals + 1)..]);
+        }
     }
 
     public static KeyAttribute Named(string name) =>
@@ -52,23 +63,8 @@ internal sealed class AttributeList
 
     public void Remove(ulong type) => _attributes.RemoveAll(attribute => attribute.Type == type);
 
-    /// <summary>Sets attributes that the user gave as NAME=VALUE. Giving the same name twice is an error.</summary>
-    public AttributeList Set(IReadOnlyList<string> assignments)
-    {
-        var givenNames = new HashSet<string>();
-        foreach (var assignment in assignments)
-        {
-            var (attribute, value) = Split(assignment);
-            if (!givenNames.Add(attribute.Name))
-            {
-                throw new CommandRefusedException($"The attribute {attribute.Name} is given twice");
-            }
-
-            Set(AttributeValue.Parse(attribute, value));
-        }
-
-        return this;
-    }
+    /// <summary>Sets attributes that the user gave as NAME=VALUE.</summary>
+    public AttributeList Set(IReadOnlyList<string> assignments) => Set(Split(assignments).Select(given => AttributeValue.Parse(given.Attribute, given.Value)));
 
     public WireAttribute[] ToArray() => [.. _attributes];
 }

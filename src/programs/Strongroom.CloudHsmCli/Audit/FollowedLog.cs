@@ -66,7 +66,10 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
             var events = items.Select(item => item.Entry).OfType<AuditEntry>().ToList();
             var newest = events.Count > 0 ? events[^1].Event.Time : UpTo;
             UpTo = IsAtEnd ? _readingSince : newest;
-            events.Where(entry => filter.Takes(entry) && !(entry.Event.Time < since)).ToList().ForEach(entry => _waiting.Enqueue((entry, round)));
+            foreach (var entry in events.Where(entry => filter.Takes(entry) && !(entry.Event.Time < since)))
+            {
+                _waiting.Enqueue((entry, round));
+            }
         }
         catch (HsmUnreachableException e) when (!isOnly)
         {

@@ -22,8 +22,4 @@ internal static class LogCertificates
 
         return certificates.Count > 0 ? [.. certificates] : throw new CommandRefusedException($"{path} contains no certificate");
     }
-
-    /// <summary>Returns the SHA-256 of the public key in hexadecimal, which people can compare.</summary>
-    public static string KeySha256(X509Certificate2 certificate) =>
-        Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
 }

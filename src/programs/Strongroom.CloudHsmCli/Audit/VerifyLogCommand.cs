@@ -50,7 +50,7 @@ internal static class VerifyLogCommand
             throw new CommandRefusedException(report.ToString());
         }
 
-        return (Describe(report, LogCertificates.KeySha256(certificates[0])), report.Gaps);
+        return (Describe(report, ClusterTrust.KeySha256(certificates[0])), report.Gaps);
     }
 
     private static async Task<JsonNode> RunAsync(Call call)

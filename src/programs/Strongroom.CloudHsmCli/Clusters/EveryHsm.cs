@@ -51,17 +51,10 @@ internal static class EveryHsm
             : throw new CommandRefusedException($"Choose one of these HSMs with --hsm-id: {string.Join(", ", hsms.Select(hsm => hsm.Name))}");
     }
 
-    /// <summary>Returns the answers, in the order of the HSM ids. An HSM that is down delays them by <see cref="Within"/>.</summary>
+    /// <summary>Returns the answers, in the order of the HSM ids. An HSM that is down delays them by <paramref name="within"/>.</summary>
     /// <param name="ask">Asks one HSM. The client is connected to this HSM and not logged in. The HSM has already described itself.</param>
     /// <exception cref="CommandRefusedException">No HSM answers.</exception>
-    public static Task<IReadOnlyList<HsmAnswer<T>>> AskAsync<T>(
-        ClusterLink cluster,
-        Func<HsmClient, GetClusterInfoReply, CancellationToken, Task<T>> ask,
-        CancellationToken cancel
-    )
-        where T : class => AskAsync(cluster, ask, Within, cancel);
-
-    private static async Task<IReadOnlyList<HsmAnswer<T>>> AskAsync<T>(
+    public static async Task<IReadOnlyList<HsmAnswer<T>>> AskAsync<T>(
         ClusterLink cluster,
         Func<HsmClient, GetClusterInfoReply, CancellationToken, Task<T>> ask,
         TimeSpan within,

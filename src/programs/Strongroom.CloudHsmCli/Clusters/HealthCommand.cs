@@ -30,7 +30,7 @@ internal static class HealthCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var cluster = call.Cluster();
-        var hsms = await EveryHsm.AskAsync(cluster, (hsm, _, cancel) => HsmHealth.AskAsync(hsm, cancel), call.Cancel);
+        var hsms = await EveryHsm.AskAsync(cluster, (hsm, _, cancel) => HsmHealth.AskAsync(hsm, cancel), EveryHsm.Within, call.Cancel);
         var answers = hsms.Select(hsm => hsm.Value).OfType<HsmHealth>().ToArray();
         var answering = hsms.First(hsm => hsm.Value is not null).Address;
 

@@ -15,7 +15,7 @@ internal static class HsmInfoCommand
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
-        var hsms = await EveryHsm.AskAsync(call.Cluster(), AskAsync, call.Cancel);
+        var hsms = await EveryHsm.AskAsync(call.Cluster(), AskAsync, EveryHsm.Within, call.Cancel);
         return new JsonObject
         {
             ["hsms"] = new JsonArray([.. hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value?.Health, hsms.Select(other => other.Value?.Health))))]),

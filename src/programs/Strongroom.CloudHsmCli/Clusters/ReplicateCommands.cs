@@ -70,20 +70,18 @@ internal static class ReplicateCommands
         }
 
         var path = call.Need(Destination);
-        var destinationShell = new CommandShell(call.Prompt, call.Shell.Output, name =>
+        await using var destinationShell = new CommandShell(call.Prompt, call.Shell.Output, name =>
             name == CliConfiguration.Variable ? path : call.Shell.Variable(OfDestination + name) ?? call.Shell.Variable(name)
         );
-        await using (destinationShell)
-        {
-            var destination = await destinationShell.LoggedInAsync(id: null, call.Cancel);
-            await ApprovalFile.ShowAsync(call, Approval);
-            var sent = await ExplainAsync("source", source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(wanted, call.Cancel));
-            var received = await ExplainAsync(
-                "destination",
-                destination.Client.CallAsync<ReceiveReplicaRequest, ReceiveReplicaReply>(new(sent.Path, sent.Content), call.Cancel)
-            );
-            return await answer(destination, received.Key);
-        }
+
+        var destination = await destinationShell.LoggedInAsync(id: null, call.Cancel);
+        await ApprovalFile.ShowAsync(call, Approval);
+        var sent = await ExplainAsync("source", source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(wanted, call.Cancel));
+        var received = await ExplainAsync(
+            "destination",
+            destination.Client.CallAsync<ReceiveReplicaRequest, ReceiveReplicaReply>(new(sent.Path, sent.Content), call.Cancel)
+        );
+        return await answer(destination, received.Key);
     }
 
     // Adds to a refusal which cluster waits for approvals. The HSM's text can't say it, because both have the same id.

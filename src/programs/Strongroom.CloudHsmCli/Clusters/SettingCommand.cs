@@ -98,6 +98,7 @@ internal static class SettingCommand
         var hsms = await EveryHsm.AskAsync(
             cluster,
             (_, info, _) => Task.FromResult(info is { Mode: "FIPS", FipsProvider: false } ? "has no FIPS provider" : ""),
+            EveryHsm.Within,
             cancel
         );
         RefuseObstacle(hsms, "Every HSM must run with a FIPS provider: docs/security/fips.md");
@@ -109,6 +110,7 @@ internal static class SettingCommand
         var hsms = await EveryHsm.AskAsync(
             cluster,
             async (hsm, _, within) => (await hsm.ListSettingsAsync(within)).Any(setting => setting.Name == name) ? "" : $"does not know {name}",
+            EveryHsm.Within,
             cancel
         );
         RefuseObstacle(hsms, "Upgrade and start every HSM.");

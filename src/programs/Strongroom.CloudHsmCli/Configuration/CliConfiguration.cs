@@ -22,11 +22,9 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
     /// <summary>The settings of this program's log. Null if it does not write one.</summary>
     public LogSettings? Log { get; private init; }
 
-    public static CliConfiguration Load(Func<string, string?> environment) =>
-        Load(environment(Variable) is { Length: > 0 } given ? given : Component.Cli.DefaultPath);
-
-    public static CliConfiguration Load(string path)
+    public static CliConfiguration Load(Func<string, string?> environment)
     {
+        var path = environment(Variable) is { Length: > 0 } given ? given : Component.Cli.DefaultPath;
         if (!File.Exists(path))
         {
             throw new CommandRefusedException(

@@ -34,7 +34,7 @@ internal static class ClusterDirectory
         var body = new JsonObject { ["Filters"] = new JsonObject { ["clusterIds"] = new JsonArray(JsonValue.Create(clusterId)) } }.ToJsonString();
         using var connections = new SocketsHttpHandler { SslOptions = new SslClientAuthenticationOptions { CertificateChainPolicy = Authorities() } };
         using var http = new HttpClient(connections) { Timeout = Within };
-        using var request = Sign(url, region, Encoding.UTF8.GetBytes(body), DateTimeOffset.UtcNow);
+        using var request = Sign(url, region, Encoding.UTF8.GetBytes(body));
         try
         {
             using var answer = await http.SendAsync(request, cancel);
@@ -98,7 +98,7 @@ internal static class ClusterDirectory
         }
     }
 
-    private static HttpRequestMessage Sign(Uri url, string region, byte[] body, DateTimeOffset now)
+    private static HttpRequestMessage Sign(Uri url, string region, byte[] body)
     {
         var id = Variable("AWS_ACCESS_KEY_ID");
         var secret = Variable("AWS_SECRET_ACCESS_KEY");
@@ -109,7 +109,7 @@ internal static class ClusterDirectory
             );
         }
 
-        return new RequestSigner(id, secret, region, Service, Variable("AWS_SESSION_TOKEN")).Post(url, body, now, Target);
+        return new RequestSigner(id, secret, region, Service, Variable("AWS_SESSION_TOKEN")).Post(url, body, DateTimeOffset.UtcNow, Target);
     }
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;

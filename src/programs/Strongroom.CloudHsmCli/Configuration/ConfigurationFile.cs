@@ -13,6 +13,8 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
 {
     private const int MaxSize = 1 << 20;
 
+    public string FullName => path;
+
     public bool IsNew => isNew;
 
     /// <summary>The clusters. Each is the JSON object that contains cluster_id.</summary>
@@ -96,12 +98,10 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
     }
 
     /// <summary>Writes the file. Other programs read either the old file or the new one, never a partial file.</summary>
-    public Task SaveAsync(CancellationToken cancel)
+    public void Save()
     {
-        cancel.ThrowIfCancellationRequested();
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         DurableFile.Replace(path, Encoding.UTF8.GetBytes(Envelope.Text(document) + "\n"), mode: null);
-        return Task.CompletedTask;
     }
 
     private static JsonObject ClusterIn(JsonObject entry) => entry["cluster"] as JsonObject ?? entry;

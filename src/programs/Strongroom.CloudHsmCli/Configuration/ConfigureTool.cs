@@ -22,7 +22,7 @@ internal static class ConfigureTool
         var remove = new Command("remove-cluster", $"Remove a cluster. Example: {component.Tool} remove-cluster --cluster-id cluster-1234567abcd");
         remove.Add(ConfigureOptions.ClusterId);
         remove.Add(ConfigureOptions.File);
-        remove.SetAction((parsed, cancel) => RemoveAsync(component, parsed, cancel));
+        remove.SetAction((parsed, cancel) => Task.FromResult(Remove(component, parsed, cancel)));
         root.Add(add);
         root.Add(remove);
         var parsed = root.Parse(args);
@@ -44,7 +44,7 @@ internal static class ConfigureTool
     // The given cluster replaces the file's only cluster. If the file has several, it must be one of them.
     private static async Task<int> SetAsync(Component component, ParseResult parsed, CancellationToken cancel)
     {
-        var (path, file) = Open(component, parsed);
+        var file = Open(component, parsed);
         var clusterId = parsed.GetValue(ConfigureOptions.ClusterId);
         var namesApi = (parsed.GetValue(ConfigureOptions.Region) ?? parsed.GetValue(ConfigureOptions.Endpoint)) is not null;
         if (clusterId is null && namesApi)
@@ -56,7 +56,7 @@ internal static class ConfigureTool
 
         if (!ConfiguredCluster.IsAddressed(parsed))
         {
-            return await ChangeSettingsAsync(component, parsed, path, file, cancel);
+            return await ChangeSettingsAsync(component, parsed, file, cancel);
         }
 
         var found = await ConfiguredCluster.FindAsync(parsed, file.Find(clusterId) ?? file.Find(null), cancel);
@@ -64,7 +64,7 @@ internal static class ConfigureTool
         if (cluster is null && file.Clusters.Count > 1)
         {
             throw new CommandRefusedException(
-                $"{path} has {file.Clusters.Count} clusters and {found.Id} is not one of them. Add it with: {component.Tool} add-cluster --cluster-id {found.Id}"
+                $"{file.FullName} has {file.Clusters.Count} clusters and {found.Id} is not one of them. Add it with: {component.Tool} add-cluster --cluster-id {found.Id}"
             );
         }
 
@@ -82,12 +82,12 @@ internal static class ConfigureTool
 
         found.WriteTo(cluster ?? file.Add(found.Id), component, parsed);
         file.ChangeLog(component, ConfigureOptions.LogChanges(parsed));
-        return await SaveAsync(path, file, found, cancel);
+        return Save(file, found, cancel);
     }
 
     private static async Task<int> AddAsync(Component component, ParseResult parsed, CancellationToken cancel)
     {
-        var (path, file) = Open(component, parsed);
+        var file = Open(component, parsed);
         if (!ConfiguredCluster.IsAddressed(parsed))
         {
             throw new CommandRefusedException("Name the cluster: --cluster-id ID, with -a ADDRESS if the CloudHSM API does not know it");
@@ -97,24 +97,22 @@ internal static class ConfigureTool
         var found = await ConfiguredCluster.FindAsync(parsed, existing, cancel);
         found.WriteTo(file.Find(found.Id) ?? file.Add(found.Id), component, parsed);
         file.ChangeLog(component, new Dictionary<string, string>());
-        return await SaveAsync(path, file, found, cancel);
+        return Save(file, found, cancel);
     }
 
-    private static async Task<int> RemoveAsync(Component component, ParseResult parsed, CancellationToken cancel)
+    private static int Remove(Component component, ParseResult parsed, CancellationToken cancel)
     {
-        var (path, file) = Open(component, parsed);
+        var file = Open(component, parsed);
         var id = parsed.GetValue(ConfigureOptions.ClusterId) ?? throw new CommandRefusedException("Name the cluster: --cluster-id ID");
-        file.Remove(file.Find(id) ?? throw new CommandRefusedException($"{path} has no cluster {id}"));
-        await file.SaveAsync(cancel);
-        await Console.Out.WriteLineAsync($"Removed {id} from {path}", CancellationToken.None);
-        return 0;
+        file.Remove(file.Find(id) ?? throw new CommandRefusedException($"{file.FullName} has no cluster {id}"));
+        return Save(file, $"Removed {id} from {file.FullName}", cancel);
     }
 
-    private static async Task<int> ChangeSettingsAsync(Component component, ParseResult parsed, string path, ConfigurationFile file, CancellationToken cancel)
+    private static async Task<int> ChangeSettingsAsync(Component component, ParseResult parsed, ConfigurationFile file, CancellationToken cancel)
     {
         if (file.IsNew)
         {
-            throw new CommandRefusedException($"There is no {path} yet. Give the address of at least one HSM: -a ADDRESS");
+            throw new CommandRefusedException($"There is no {file.FullName} yet. Give the address of at least one HSM: -a ADDRESS");
         }
 
         foreach (var cluster in file.Clusters)
@@ -123,12 +121,10 @@ internal static class ConfigureTool
         }
 
         file.ChangeLog(component, ConfigureOptions.LogChanges(parsed));
-        await file.SaveAsync(cancel);
-        await Console.Out.WriteLineAsync($"Wrote {path}", CancellationToken.None);
-        return 0;
+        return Save(file, $"Wrote {file.FullName}", cancel);
     }
 
-    private static (string Path, ConfigurationFile File) Open(Component component, ParseResult parsed)
+    private static ConfigurationFile Open(Component component, ParseResult parsed)
     {
         var named = Environment.GetEnvironmentVariable(component.Variable) is { Length: > 0 } variable ? variable : component.DefaultPath;
         var path = Path.GetFullPath(parsed.GetValue(ConfigureOptions.File) ?? named);
@@ -137,13 +133,18 @@ internal static class ConfigureTool
             WindowsDataFolder.Prepare(path);
         }
 
-        return (path, ConfigurationFile.Open(path));
+        return ConfigurationFile.Open(path);
     }
 
-    private static async Task<int> SaveAsync(string path, ConfigurationFile file, ConfiguredCluster found, CancellationToken cancel)
+    private static int Save(ConfigurationFile file, ConfiguredCluster found, CancellationToken cancel) =>
+        Save(file, $"Wrote {file.FullName}: {found.Id}, key SHA-256 {found.KeySha256}", cancel);
+
+    // Returns the exit status.
+    private static int Save(ConfigurationFile file, string report, CancellationToken cancel)
     {
-        await file.SaveAsync(cancel);
-        await Console.Out.WriteLineAsync($"Wrote {path}: {found.Id}, key SHA-256 {found.KeySha256}", CancellationToken.None);
+        cancel.ThrowIfCancellationRequested();
+        file.Save();
+        Console.Out.WriteLine(report);
         return 0;
     }
 }

@@ -28,17 +28,10 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
         }
 
         var query = new QueryBuilder();
-        var givenNames = new HashSet<string>();
-        foreach (var term in terms)
+        foreach (var (index, (attribute, value)) in AttributeList.Split(terms.Select(AttributeTerm)).Index())
         {
-            var (attribute, value) = AttributeList.Split(AttributeTerm(term));
-            if (!givenNames.Add(attribute.Name))
-            {
-                throw new CommandRefusedException($"The attribute {attribute.Name} is given twice");
-            }
-
             query.Equal(attribute, value);
-            if (givenNames.Count > 1)
+            if (index > 0)
             {
                 query.And();
             }

@@ -1,6 +1,7 @@
 using System.CommandLine.Parsing;
 using System.Globalization;
 using Strongroom.CloudHsmCli.Configuration;
+using Strongroom.CloudHsmCli.Terminal;
 
 namespace Strongroom.CloudHsmCli.Logging;
 
@@ -10,14 +11,12 @@ namespace Strongroom.CloudHsmCli.Logging;
 /// </summary>
 internal static class CommandLog
 {
-    private const int Incomplete = 2;
-
     public static void Write(LogSettings settings, ParseResult command, int status, string? refusal, TimeSpan took)
     {
         var (level, result) = status switch
         {
             0 => (LogLevel.Info, "done"),
-            Incomplete => (LogLevel.Warn, "incomplete, because an HSM did not answer"),
+            Envelope.Incomplete => (LogLevel.Warn, "incomplete, because an HSM did not answer"),
             _ => (LogLevel.Error, $"failed: {refusal}"),
         };
         if (level > settings.Level)

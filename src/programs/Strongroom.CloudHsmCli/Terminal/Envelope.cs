@@ -10,10 +10,10 @@ namespace Strongroom.CloudHsmCli.Terminal;
 /// </summary>
 internal static class Envelope
 {
-    private const int Incomplete = 2;
+    public const int Incomplete = 2;
 
     // The output is for terminals and scripts, not for HTML, so "+" and non-ASCII letters are not escaped.
-    private static readonly JsonWriterOptions Pretty = new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions Pretty = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Runs a command and prints its answer, or why it has failed.</summary>
     public static Task<int> RunAsync(Call call, Func<Call, Task<JsonNode>> command) => StreamAsync(call, async _ =>
@@ -63,16 +63,7 @@ internal static class Envelope
         return Print(shell, asTable: false, errorCode: 1, JsonValue.Create(cause));
     }
 
-    public static string Text(JsonNode node)
-    {
-        using var buffer = new MemoryStream();
-        using (var writer = new Utf8JsonWriter(buffer, Pretty))
-        {
-            node.WriteTo(writer);
-        }
-
-        return System.Text.Encoding.UTF8.GetString(buffer.GetBuffer(), 0, (int)buffer.Length);
-    }
+    public static string Text(JsonNode node) => node.ToJsonString(Pretty);
 
     private static int Status(Call call) => call.IsIncomplete ? Incomplete : 0;
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Terminal;
 
@@ -44,10 +45,8 @@ internal sealed class Prompt(TextReader input, TextWriter questions, bool isTerm
     public byte[] NewPassword()
     {
         var password = Password("Enter password");
-        var repeated = Password("Confirm password");
-        var areEqual = password.AsSpan().SequenceEqual(repeated);
-        CryptographicOperations.ZeroMemory(repeated);
-        if (!areEqual)
+        using var repeated = new ClearedBytes(Password("Confirm password"));
+        if (!repeated.Bytes.Span.SequenceEqual(password))
         {
             CryptographicOperations.ZeroMemory(password);
             throw new CommandRefusedException("The passwords are not the same");
