@@ -81,7 +81,9 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
         }
 
         byte[] algorithm = [0x30, 5, 6, 3, 0x2B, 0x65, (byte)(isEdwards ? 0x70 : 0x6E)]; // OID 1.3.101.112 or .110
-        var pkcs8 = Pkcs8.Encode25519(isEdwards ? Pkcs8.Ed25519 : Pkcs8.X25519, secret);
+
+        // SEQUENCE { version 0, algorithm, OCTET STRING { OCTET STRING } }
+        byte[] pkcs8 = [0x30, 46, 2, 1, 0, .. algorithm, 4, 34, 4, 32, .. secret];
         byte[] publicKeyInfo = [0x30, 42, .. algorithm, 3, 33, 0, .. point]; // SEQUENCE { algorithm, BIT STRING }
         return new(label, isEdwards ? Ckk.EcEdwards : Ckk.EcMontgomery, pkcs8, publicKeyInfo);
     }

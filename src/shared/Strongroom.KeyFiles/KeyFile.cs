@@ -155,7 +155,10 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
             rest = rest[value.Length..];
         }
 
-        _others.AddRange(rest.Span.ContainsAnyExcept("\0\r\n "u8) ? [(path, $"remainder of {rest.Length} bytes", null)] : []);
+        if (rest.Span.ContainsAnyExcept("\0\r\n "u8))
+        {
+            _others.Add((path, $"remainder of {rest.Length} bytes", null));
+        }
     }
 
     private void ReadBlock(string what, ReadOnlyMemory<byte> block)

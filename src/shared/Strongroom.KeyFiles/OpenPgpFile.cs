@@ -121,7 +121,11 @@ internal static class OpenPgpFile
         using var packets = new BcpgInputStream(content);
         while (packets.ReadPacket() is { } packet)
         {
-            keys.AddRange(packet is SecretKeyPacket key ? [key] : []);
+            if (packet is SecretKeyPacket key)
+            {
+                keys.Add(key);
+            }
+
             if (keys.Count > MaxKeys || packet is InputStreamPacket)
             {
                 throw new CryptographicException($"it contains a message, or more than {MaxKeys} keys");

@@ -32,10 +32,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
 
     /// <summary>Returns the stored key, or null.</summary>
     /// <exception cref="KeyFileException">The stored private key lacks a required attribute.</exception>
-    public Task<ulong?> FindAsync(ImportTemplate wanted)
-    {
-        return key.PublicKey is null ? FindSecretKeyAsync(wanted) : FindAsync(key.Class, wanted);
-    }
+    public Task<ulong?> FindAsync(ImportTemplate wanted) => key.PublicKey is null ? FindSecretKeyAsync(wanted) : FindAsync(key.Class, wanted);
 
     /// <summary>Stores the key and its public key, unless they are stored.</summary>
     /// <param name="ofPublicKey">Null if no public key is wanted. By default, it gets the private key's label and id.</param>
