@@ -18,16 +18,7 @@ public static class NewestEntries
         var found = new List<AuditEntry>();
         for (var i = segments.Count - 1; i >= 0 && found.Count < count; i--)
         {
-            var newestOfSegment = new Queue<AuditEntry>();
-            await foreach (var entry in read(segments[i]).Where(takes))
-            {
-                newestOfSegment.Enqueue(entry);
-                if (newestOfSegment.Count > count - found.Count)
-                {
-                    newestOfSegment.Dequeue();
-                }
-            }
-
+            var newestOfSegment = await read(segments[i]).Where(takes).TakeLast(count - found.Count).ToListAsync();
             found.InsertRange(0, newestOfSegment);
         }
 

@@ -9,16 +9,15 @@ namespace Strongroom.Client;
 public sealed class HsmSession : IAsyncDisposable
 {
     private const int PageSize = 4096;
-    private readonly HsmClient _client;
 
     internal HsmSession(HsmClient client, ulong id)
     {
-        _client = client;
+        Client = client;
         Id = id;
     }
 
     /// <summary>The client that opened the session.</summary>
-    public HsmClient Client => _client;
+    public HsmClient Client { get; }
 
     /// <summary>The session's number in the protocol. Odd if the session is read-write.</summary>
     public ulong Id { get; }
@@ -30,8 +29,8 @@ public sealed class HsmSession : IAsyncDisposable
     /// <summary>Like the other overload. The key can be shared or need approvals from the moment it exists.</summary>
     public async Task<ulong> GenerateKeyAsync(WireMechanism mechanism, WireAttribute[] template, KeyTerms terms, CancellationToken cancel = default)
     {
-        var request = new GenerateKeyRequest(Id, _client.NextCreation(), mechanism, template, terms.Users, terms.ManageQuorum, terms.UseQuorum);
-        return (await _client.CallAsync<GenerateKeyRequest, GenerateKeyReply>(request, cancel).InContext()).Handle;
+        var request = new GenerateKeyRequest(Id, Client.NextCreation(), mechanism, template, terms.Users, terms.ManageQuorum, terms.UseQuorum);
+        return (await Client.CallAsync<GenerateKeyRequest, GenerateKeyReply>(request, cancel).InContext()).Handle;
     }
 
     /// <summary>C_GenerateKeyPair. Returns both handles.</summary>
@@ -50,22 +49,21 @@ public sealed class HsmSession : IAsyncDisposable
         KeyTerms terms,
         CancellationToken cancel = default
     ) =>
-        _client.CallAsync<GenerateKeyPairRequest, GenerateKeyPairReply>(
-            new(Id, _client.NextCreation(), mechanism, publicTemplate, privateTemplate, terms.Users, terms.ManageQuorum, terms.UseQuorum),
+        Client.CallAsync<GenerateKeyPairRequest, GenerateKeyPairReply>(
+            new(Id, Client.NextCreation(), mechanism, publicTemplate, privateTemplate, terms.Users, terms.ManageQuorum, terms.UseQuorum),
             cancel
         );
 
     /// <summary>C_CreateObject. Returns the handle.</summary>
     public async Task<ulong> CreateObjectAsync(WireAttribute[] template, CancellationToken cancel = default) =>
-        (await _client.CallAsync<CreateObjectRequest, CreateObjectReply>(new(Id, _client.NextCreation(), template), cancel).InContext()).Handle;
+        (await Client.CallAsync<CreateObjectRequest, CreateObjectReply>(new(Id, Client.NextCreation(), template), cancel).InContext()).Handle;
 
     /// <summary>C_DestroyObject.</summary>
     public Task DestroyObjectAsync(ulong handle, CancellationToken cancel = default) =>
-        _client.CallAsync<DestroyObjectRequest, DestroyObjectReply>(new(Id, _client.NextCreation(), handle), cancel);
+        Client.CallAsync<DestroyObjectRequest, DestroyObjectReply>(new(Id, Client.NextCreation(), handle), cancel);
 
     /// <summary>Returns the data of C_GetTokenInfo.</summary>
-    public Task<GetTokenInfoReply> GetTokenAsync(CancellationToken cancel = default) =>
-        _client.CallAsync<GetTokenInfoRequest, GetTokenInfoReply>(new(), cancel);
+    public Task<GetTokenInfoReply> GetTokenAsync(CancellationToken cancel = default) => Client.CallAsync<GetTokenInfoRequest, GetTokenInfoReply>(new(), cancel);
 
     /// <summary>Returns all matching handles, ascending. By label or id, the user's own objects come first.</summary>
     public async Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] template, CancellationToken cancel = default)
@@ -74,7 +72,7 @@ public sealed class HsmSession : IAsyncDisposable
         while (true)
         {
             var request = new FindObjectsRequest(Id, template, found.Count == 0 ? 0 : found[^1], PageSize, []);
-            var page = await _client.CallAsync<FindObjectsRequest, FindObjectsReply>(request, cancel).InContext();
+            var page = await Client.CallAsync<FindObjectsRequest, FindObjectsReply>(request, cancel).InContext();
             found.AddRange(page.Handles);
             if (!page.More || page.Handles.Length == 0)
             {
@@ -98,23 +96,23 @@ public sealed class HsmSession : IAsyncDisposable
         bool count,
         ulong[] types,
         CancellationToken cancel = default
-    ) => _client.CallAsync<SearchKeysRequest, SearchKeysReply>(new(Id, query, after, skip, limit, count, types), cancel);
+    ) => Client.CallAsync<SearchKeysRequest, SearchKeysReply>(new(Id, query, after, skip, limit, count, types), cancel);
 
     /// <summary>Whether the client is still logged in. After a login has ended, searches succeed, but find only public objects.</summary>
     public async Task<bool> IsLoggedInAsync(CancellationToken cancel = default) =>
-        (await _client.CallAsync<GetSessionInfoRequest, GetSessionInfoReply>(new(Id), cancel).InContext()).State is not (0 or 2); // CKS_…_PUBLIC_SESSION
+        (await Client.CallAsync<GetSessionInfoRequest, GetSessionInfoReply>(new(Id), cancel).InContext()).State is not (0 or 2); // CKS_…_PUBLIC_SESSION
 
     /// <summary>C_GetAttributeValue. Each result has its own return value.</summary>
     public async Task<WireAttributeResult[]> GetAttributesAsync(ulong handle, ulong[] types, CancellationToken cancel = default) =>
-        (await _client.CallAsync<GetAttributesRequest, GetAttributesReply>(new(Id, handle, types), cancel).InContext()).Results;
+        (await Client.CallAsync<GetAttributesRequest, GetAttributesReply>(new(Id, handle, types), cancel).InContext()).Results;
 
     /// <summary>C_SetAttributeValue.</summary>
     public Task SetAttributesAsync(ulong handle, WireAttribute[] template, CancellationToken cancel = default) =>
-        _client.CallAsync<SetAttributesRequest, SetAttributesReply>(new(Id, handle, template), cancel);
+        Client.CallAsync<SetAttributesRequest, SetAttributesReply>(new(Id, handle, template), cancel);
 
     /// <summary>Encrypts, decrypts, signs or digests data in one request. Returns the output, and the IV if the HSM generated one.</summary>
     public Task<PerformReply> PerformAsync(Use use, WireMechanism mechanism, ulong key, ReadOnlyMemory<byte> data, CancellationToken cancel = default) =>
-        _client.CallAsync<PerformRequest, PerformReply>(new(Id, (ulong)use, mechanism, key, data, null), cancel);
+        Client.CallAsync<PerformRequest, PerformReply>(new(Id, (ulong)use, mechanism, key, data, null), cancel);
 
     /// <summary>Like <see cref="PerformAsync"/>, on behalf of a request to another service. The audit log contains that request's id.</summary>
     public async Task<PerformReply> PerformForAsync(
@@ -127,7 +125,7 @@ public sealed class HsmSession : IAsyncDisposable
     )
     {
         var call = new PerformForRequest(request.ToString("D"), Id, (ulong)use, mechanism, key, data);
-        var reply = await _client.CallAsync<PerformForRequest, PerformForReply>(call, cancel).InContext();
+        var reply = await Client.CallAsync<PerformForRequest, PerformForReply>(call, cancel).InContext();
         return new PerformReply(reply.Data, reply.Iv);
     }
 
@@ -142,11 +140,11 @@ public sealed class HsmSession : IAsyncDisposable
         ReadOnlyMemory<byte> data,
         ReadOnlyMemory<byte> signature,
         CancellationToken cancel = default
-    ) => _client.CallAsync<PerformRequest, PerformReply>(new(Id, (ulong)Use.Verify, mechanism, key, data, signature), cancel);
+    ) => Client.CallAsync<PerformRequest, PerformReply>(new(Id, (ulong)Use.Verify, mechanism, key, data, signature), cancel);
 
     /// <summary>C_WrapKey.</summary>
     public Task<WrapKeyReply> WrapKeyAsync(WireMechanism mechanism, ulong wrappingKey, ulong key, CancellationToken cancel = default) =>
-        _client.CallAsync<WrapKeyRequest, WrapKeyReply>(new(Id, mechanism, wrappingKey, key), cancel);
+        Client.CallAsync<WrapKeyRequest, WrapKeyReply>(new(Id, mechanism, wrappingKey, key), cancel);
 
     /// <summary>C_UnwrapKey. Returns the handle.</summary>
     public Task<ulong> UnwrapKeyAsync(
@@ -167,21 +165,21 @@ public sealed class HsmSession : IAsyncDisposable
         CancellationToken cancel = default
     )
     {
-        var creation = _client.NextCreation();
+        var creation = Client.NextCreation();
         var request = new UnwrapKeyRequest(Id, creation, mechanism, unwrappingKey, wrapped, template, terms.Users, terms.ManageQuorum, terms.UseQuorum);
-        return (await _client.CallAsync<UnwrapKeyRequest, UnwrapKeyReply>(request, cancel).InContext()).Handle;
+        return (await Client.CallAsync<UnwrapKeyRequest, UnwrapKeyReply>(request, cancel).InContext()).Handle;
     }
 
     /// <summary>C_DeriveKey. Returns the handle.</summary>
     public async Task<ulong> DeriveKeyAsync(WireMechanism mechanism, ulong baseKey, WireAttribute[] template, CancellationToken cancel = default) =>
-        (await _client.CallAsync<DeriveKeyRequest, DeriveKeyReply>(new(Id, _client.NextCreation(), mechanism, baseKey, template), cancel).InContext()).Handle;
+        (await Client.CallAsync<DeriveKeyRequest, DeriveKeyReply>(new(Id, Client.NextCreation(), mechanism, baseKey, template), cancel).InContext()).Handle;
 
     /// <summary>Returns the HSM's statement about a key, signed with the HSM's identity key and the cluster's key.</summary>
     /// <param name="handle">The key's handle.</param>
     /// <param name="nonce">At most 64 bytes, or null.</param>
     public Task<AttestKeyReply> AttestAsync(ulong handle, ReadOnlyMemory<byte>? nonce, CancellationToken cancel = default) =>
-        _client.CallAsync<AttestKeyRequest, AttestKeyReply>(new(Id, handle, nonce), cancel);
+        Client.CallAsync<AttestKeyRequest, AttestKeyReply>(new(Id, handle, nonce), cancel);
 
     /// <summary>Closes the session.</summary>
-    public async ValueTask DisposeAsync() => await _client.CallAsync<CloseSessionRequest, CloseSessionReply>(new(Id)).InContext();
+    public async ValueTask DisposeAsync() => await Client.CallAsync<CloseSessionRequest, CloseSessionReply>(new(Id)).InContext();
 }

@@ -4,14 +4,10 @@ namespace Strongroom.Client;
 /// No answer arrived, because the HSM was not reached or the connection broke. If <see cref="MayHaveTakenEffect"/> is true, the request may
 /// or may not have been executed.
 /// </summary>
-public sealed class HsmUnreachableException : Exception
+public sealed class HsmUnreachableException(string message, bool mayHaveTakenEffect, Exception? innerException = null) : Exception(message, innerException)
 {
-    /// <summary>Creates the exception.</summary>
-    public HsmUnreachableException(string message, bool mayHaveTakenEffect, Exception? innerException = null)
-        : base(message, innerException) => MayHaveTakenEffect = mayHaveTakenEffect;
-
     /// <summary>True if the request had been sent before the connection broke.</summary>
-    public bool MayHaveTakenEffect { get; }
+    public bool MayHaveTakenEffect { get; } = mayHaveTakenEffect;
 
     /// <summary>
     /// True if an HSM asked for a client certificate and then closed the connection. Set only with

@@ -8,18 +8,17 @@ namespace Strongroom.Client.Keys;
 /// </summary>
 public sealed class HsmECDiffieHellman : ECDiffieHellman
 {
-    private readonly HsmKey _key;
     private readonly ECDiffieHellman _public;
 
     internal HsmECDiffieHellman(HsmKey key, ECParameters publicKey)
     {
-        _key = key;
+        Key = key;
         _public = Create(publicKey);
         KeySizeValue = _public.KeySize;
         LegalKeySizesValue = [new KeySizes(KeySizeValue, KeySizeValue, 0)];
     }
 
-    internal HsmKey Key => _key;
+    internal HsmKey Key { get; }
 
     public override ECDiffieHellmanPublicKey PublicKey => _public.PublicKey;
 
@@ -41,7 +40,7 @@ public sealed class HsmECDiffieHellman : ECDiffieHellman
         var point = otherPartyPublicKey.ExportParameters().Q;
         byte[] uncompressedPoint = [0x04, .. point.X!, .. point.Y!];
         var mechanism = new WireMechanism(Ckm.Ecdh1Derive, (ulong)Shape.Ecdh, Iv: uncompressedPoint, Hash: Ckd.Null);
-        return await _key.DeriveSecretAsync(mechanism, (ulong)(KeySize + 7) / 8, cancel).InContext();
+        return await Key.DeriveSecretAsync(mechanism, (ulong)(KeySize + 7) / 8, cancel).InContext();
     }
 
     public override byte[] DeriveKeyMaterial(ECDiffieHellmanPublicKey otherPartyPublicKey) =>

@@ -8,29 +8,28 @@ namespace Strongroom.Client.Keys;
 public sealed class HsmECDsa : ECDsa
 {
     private static readonly WireMechanism Mechanism = new(Ckm.Ecdsa, (ulong)Shape.None);
-    private readonly HsmKey _key;
     private readonly ECDsa _public;
 
     internal HsmECDsa(HsmKey key, ECParameters publicKey)
     {
-        _key = key;
+        Key = key;
         _public = Create(publicKey);
         KeySizeValue = _public.KeySize;
         LegalKeySizesValue = [new KeySizes(KeySizeValue, KeySizeValue, 0)];
     }
 
-    internal HsmKey Key => _key;
+    internal HsmKey Key { get; }
 
     public override ECParameters ExportParameters(bool includePrivateParameters) =>
         includePrivateParameters ? throw HsmKey.NotExportable() : _public.ExportParameters(includePrivateParameters: false);
 
-    public override byte[] SignHash(byte[] hash) => OwnThreads.Block(() => _key.PerformAsync(Use.Sign, Mechanism, hash, default));
+    public override byte[] SignHash(byte[] hash) => OwnThreads.Block(() => Key.PerformAsync(Use.Sign, Mechanism, hash, default));
 
     /// <summary>Signs a digest. The signature consists of r and s, each as long as the curve's order (IEEE P1363).</summary>
     /// <exception cref="HsmKeyUnavailableException">No HSM serves.</exception>
     /// <exception cref="HsmKeyRefusedException">The HSM does not permit the use of the key.</exception>
     public Task<byte[]> SignHashAsync(byte[] hash, CancellationToken cancel = default) =>
-        OwnThreads.CallAsync(() => _key.PerformAsync(Use.Sign, Mechanism, hash, cancel));
+        OwnThreads.CallAsync(() => Key.PerformAsync(Use.Sign, Mechanism, hash, cancel));
 
     public override bool VerifyHash(byte[] hash, byte[] signature) => _public.VerifyHash(hash, signature);
 

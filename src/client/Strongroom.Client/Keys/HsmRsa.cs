@@ -8,18 +8,17 @@ namespace Strongroom.Client.Keys;
 /// </summary>
 public sealed class HsmRsa : RSA
 {
-    private readonly HsmKey _key;
     private readonly RSA _public;
 
     internal HsmRsa(HsmKey key, RSAParameters publicKey)
     {
-        _key = key;
+        Key = key;
         _public = Create(publicKey);
         KeySizeValue = _public.KeySize;
         LegalKeySizesValue = [new KeySizes(KeySizeValue, KeySizeValue, 0)];
     }
 
-    internal HsmKey Key => _key;
+    internal HsmKey Key { get; }
 
     public override string? KeyExchangeAlgorithm => "RSA";
 
@@ -56,10 +55,10 @@ public sealed class HsmRsa : RSA
         if (padding.Mode == RSASignaturePaddingMode.Pss)
         {
             var pss = new WireMechanism(Ckm.RsaPkcsPss, (ulong)Shape.Pss, Bits: (ulong)digest.Size, Hash: digest.Mechanism, Mgf: digest.Mgf);
-            return _key.PerformAsync(Use.Sign, pss, hash, cancel);
+            return Key.PerformAsync(Use.Sign, pss, hash, cancel);
         }
 
-        return _key.PerformAsync(Use.Sign, new WireMechanism(Ckm.RsaPkcs, (ulong)Shape.None), digest.DigestInfo(hash), cancel);
+        return Key.PerformAsync(Use.Sign, new WireMechanism(Ckm.RsaPkcs, (ulong)Shape.None), digest.DigestInfo(hash), cancel);
     }
 
     public override bool VerifyHash(byte[] hash, byte[] signature, HashAlgorithmName hashAlgorithm, RSASignaturePadding padding) =>
@@ -81,12 +80,12 @@ public sealed class HsmRsa : RSA
         ArgumentNullException.ThrowIfNull(padding);
         if (padding.Mode == RSAEncryptionPaddingMode.Pkcs1)
         {
-            return _key.PerformAsync(Use.Decrypt, new WireMechanism(Ckm.RsaPkcs, (ulong)Shape.None), data, cancel);
+            return Key.PerformAsync(Use.Decrypt, new WireMechanism(Ckm.RsaPkcs, (ulong)Shape.None), data, cancel);
         }
 
         var digest = Hashes.Of(padding.OaepHashAlgorithm);
         var oaep = new WireMechanism(Ckm.RsaPkcsOaep, (ulong)Shape.Oaep, Iv: ReadOnlyMemory<byte>.Empty, Hash: digest.Mechanism, Mgf: digest.Mgf);
-        return _key.PerformAsync(Use.Decrypt, oaep, data, cancel);
+        return Key.PerformAsync(Use.Decrypt, oaep, data, cancel);
     }
 
     protected override void Dispose(bool disposing)
