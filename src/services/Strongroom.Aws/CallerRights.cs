@@ -106,7 +106,7 @@ public sealed class CallerRights
             select (Sts.RoleSessions.CallerOf(roles[parts[1]], parts[2]), IsAnySession: false);
         return _identities
             .Record.Users.Where(user => user.Account == account)
-            .Select(user => (new Caller(user.Account, user.Arn, user.Id), IsAnySession: false))
+            .Select(user => (user.ToCaller(), IsAnySession: false))
             .Concat(roles.Values.Select(role => (Sts.RoleSessions.CallerOf(role, ""), IsAnySession: true)))
             .Concat(namedSessions);
     }

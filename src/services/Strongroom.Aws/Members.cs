@@ -25,7 +25,7 @@ public static class Members
 
     public static int? Number(this JsonObject input, string name) => input[name]?.GetValue<int>();
 
-    public static bool Flag(this JsonObject input, string name, bool otherwise = false) => input[name]?.GetValue<bool>() ?? otherwise;
+    public static bool Flag(this JsonObject input, string name) => input[name]?.GetValue<bool>() ?? false;
 
     /// <summary>Returns a time in the format of AWS JSON 1.1: seconds since 1970.</summary>
     public static JsonValue Seconds(DateTimeOffset time) => JsonValue.Create(time.ToUnixTimeMilliseconds() / 1000.0);

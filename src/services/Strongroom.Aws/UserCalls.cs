@@ -17,7 +17,7 @@ public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvide
         var user = Find(current, userId);
         var called = api.Model.Operations[operation];
         var parsed = JsonInput.Read(JsonText.Bytes(input), called.Input);
-        var signer = (new Caller(user.Account, user.Arn, user.Id), current);
+        var signer = (user.ToCaller(), current);
         return CheckedCall.AnswerAsync(api, called, parsed, signer, origin, RequestId.Next(), time.GetUtcNow(), cancel);
     }
 
@@ -32,8 +32,7 @@ public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvide
         };
 
     /// <summary>Returns null if the user no longer exists.</summary>
-    public Caller? FindCaller(string userId) =>
-        Array.Find(identities.Read().Record.Users, user => user.Id == userId) is { } user ? new(user.Account, user.Arn, user.Id) : null;
+    public Caller? FindCaller(string userId) => Array.Find(identities.Read().Record.Users, user => user.Id == userId)?.ToCaller();
 
     /// <exception cref="AwsException">The user no longer exists.</exception>
     public string AccountOf(string userId) => Find(identities.Read(), userId).Account;

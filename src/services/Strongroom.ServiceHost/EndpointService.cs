@@ -87,10 +87,9 @@ internal sealed class EndpointService(
             {
                 return;
             }
-#pragma warning disable CA1031 // Whatever prevents the endpoint from serving, the other servers continue, and `strongroom status` shows the cause.
             catch (Exception error)
-#pragma warning restore CA1031
             {
+                // Whatever prevents the endpoint from serving, the other servers continue, and `strongroom status` shows the cause.
                 _report = new(ChildReport.EndpointName, ChildState.Waiting, Pid: 0, starts++, error.Message);
                 _log.EndpointFailed(error.Message, RetryAfter.TotalSeconds);
                 await ((Task)_reloaded.WaitAsync(RetryAfter, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

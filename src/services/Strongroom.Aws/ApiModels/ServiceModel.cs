@@ -2,7 +2,6 @@ namespace Strongroom.Aws.ApiModels;
 
 /// <summary>AWS's description of one of its APIs, from the files that AWS also generates its SDKs from.</summary>
 public sealed class ServiceModel(
-    string name,
     string targetPrefix,
     string signingName,
     IReadOnlyDictionary<string, ServiceOperation> operations,
@@ -30,9 +29,6 @@ public sealed class ServiceModel(
 
     /// <summary>The namespace of the API's shapes in Smithy, such as com.amazonaws.cloudhsmv2.</summary>
     internal string Namespace { get; init; } = "";
-
-    /// <summary>For example AWS CloudHSM V2.</summary>
-    public string Name => name;
 
     /// <summary>The prefix of operations in X-Amz-Target, such as BaldrApiService.</summary>
     public string TargetPrefix => targetPrefix;

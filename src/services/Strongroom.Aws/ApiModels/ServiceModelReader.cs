@@ -34,7 +34,6 @@ internal static class ServiceModelReader
         var metadata = model.GetProperty("metadata");
         var prefix = metadata.GetProperty("endpointPrefix").GetString()!;
         return new ServiceModel(
-            metadata.GetProperty("serviceFullName").GetString()!,
             metadata.GetProperty("targetPrefix").GetString()!,
             metadata.TryGetProperty("signingName", out var signingName) ? signingName.GetString()! : prefix,
             Merged("operations").ToDictionary(operation => operation.Name, operation => ReadOperation(operation, shapes), StringComparer.Ordinal),

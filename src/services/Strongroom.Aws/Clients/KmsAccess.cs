@@ -8,7 +8,6 @@ public sealed record KmsAccess(Uri Endpoint, string Region, string AccessKeyId, 
     /// <exception cref="KmsClientException">A variable is missing.</exception>
     public static KmsAccess Read(Func<string, string?> variable)
     {
-        ArgumentNullException.ThrowIfNull(variable);
         var endpoint = Required("AWS_ENDPOINT_URL_KMS", "AWS_ENDPOINT_URL");
         if (!Uri.TryCreate(endpoint, UriKind.Absolute, out var url) || url.Scheme is not ("https" or "http"))
         {

@@ -14,7 +14,7 @@ public sealed class ConsoleApi : IAwsApi
     private readonly Dictionary<string, (Func<AwsCall, string>? Resource, Func<AwsCall, CancellationToken, Task<JsonObject>> Answer)> _operations = [];
 
     /// <param name="name">The prefix of the API's actions in policies, such as iam.</param>
-    public ConsoleApi(string name) => Model = new ServiceModel(name, name, name, _model, new Dictionary<string, Shape>());
+    public ConsoleApi(string name) => Model = new ServiceModel(name, name, _model, new Dictionary<string, Shape>());
 
     public ServiceModel Model { get; }
 

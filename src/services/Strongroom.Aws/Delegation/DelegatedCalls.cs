@@ -19,7 +19,7 @@ public static class DelegatedCalls
         }
 
         var user = Array.Find(record.Users, candidate => candidate.Id == call.PrincipalId);
-        return user is null ? null : new Caller(user.Account, user.Arn, user.Id) { SessionBegan = call.Began };
+        return user is null ? null : user.ToCaller() with { SessionBegan = call.Began };
     }
 
     /// <summary>Runs a call. For a check or an operation, it only checks the permission, which must belong to <paramref name="api"/>.</summary>
@@ -34,15 +34,20 @@ public static class DelegatedCalls
         var request = RequestId.Next();
         try
         {
+            if (!RegionName.IsValid(call.Region))
+            {
+                throw UnknownOperation(call);
+            }
+
             var origin = new CallOrigin(call.Address, call.IsSecure, call.Region) { UserAgent = call.UserAgent, IsConsole = true };
-            if (call.Kind == DelegatedKind.Forecast && RegionName.IsValid(call.Region))
+            if (call.Kind == DelegatedKind.Forecast)
             {
                 var rights = new CallerRights(who.Identities, who.Caller, origin, now, api.Model.SigningName);
                 api.Forecast(new AwsCall(call.Operation, call.Input, who.Caller, call.Region, request) { Rights = rights });
                 return new DelegatedAnswer([]);
             }
 
-            if (call.Kind != DelegatedKind.Call && RegionName.IsValid(call.Region))
+            if (call.Kind != DelegatedKind.Call)
             {
                 if (call.Permission is { } permission)
                 {
@@ -52,11 +57,7 @@ public static class DelegatedCalls
                 return new DelegatedAnswer([], Request: request);
             }
 
-            if (!api.Model.Operations.TryGetValue(call.Operation, out var operation) || !RegionName.IsValid(call.Region))
-            {
-                throw new AwsException("UnknownOperationException", $"There is no operation {call.Api}:{call.Operation} in the region {call.Region}.");
-            }
-
+            var operation = api.Model.Operations.GetValueOrDefault(call.Operation) ?? throw UnknownOperation(call);
             var input = JsonInput.Read(JsonText.Bytes(call.Input), operation.Input);
             var output = await CheckedCall.AnswerAsync(api, operation, input, who, origin, request, now, cancel);
             return new DelegatedAnswer(output, Request: request);
@@ -66,4 +67,7 @@ public static class DelegatedCalls
             return new DelegatedAnswer(null, refusal.Code, refusal.Message, request);
         }
     }
+
+    private static AwsException UnknownOperation(DelegatedCall call) =>
+        new("UnknownOperationException", $"There is no operation {call.Api}:{call.Operation} in the region {call.Region}.");
 }

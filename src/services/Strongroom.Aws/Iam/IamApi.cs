@@ -3,6 +3,7 @@ using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Delegation;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Files;
 
 namespace Strongroom.Aws.Iam;
 
@@ -50,14 +51,10 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
     {
         IdentityCall done;
         await _lock.WaitAsync(cancel);
-        try
+        using (new EnteredSemaphore(_lock))
         {
             var commit = () => identities.Commit(operation, time.GetUtcNow());
             done = await Task.Factory.StartNew(commit, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        }
-        finally
-        {
-            _lock.Release();
         }
 
         // Wait until all servers know the change: the client's next call can reach another one and name the new role.

@@ -23,7 +23,6 @@ public sealed class AccessKeyUses : IDisposable
 
     public AccessKeyUses(string folder, TimeProvider time)
     {
-        ArgumentNullException.ThrowIfNull(time);
         _file = FileIn(folder);
         _time = time;
         _uses = new(Read(folder));

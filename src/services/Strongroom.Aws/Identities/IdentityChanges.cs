@@ -71,10 +71,7 @@ public static partial class IdentityChanges
             throw IdentityException.Exists($"User with name {name} already exists.");
         }
 
-        return record.EndVacantTrust() with
-        {
-            Users = [.. record.Users, new User(account, name, UniqueId.Of("AIDA"), now, [], []) { Path = CheckPath(path) }],
-        };
+        return record.EndVacantTrust().With(new User(account, name, UniqueId.Of("AIDA"), now, [], []) { Path = CheckPath(path) });
     }
 
     /// <summary>Deletes a user and removes it from its groups, because a later user with the same name must not be a member.</summary>
@@ -88,7 +85,7 @@ public static partial class IdentityChanges
 
     public static IdentityRecord WithKey(this IdentityRecord record, User user, AccessKey key) =>
         user.Keys.Length < User.MaxKeys
-            ? record.Replace(user, user with { Keys = [.. user.Keys, key] })
+            ? record.With(user with { Keys = [.. user.Keys, key] })
             : throw IdentityException.Limit(
                 $"{user.Name} already has {User.MaxKeys} access keys, which is the maximum. Delete the one that is no longer used."
             );
@@ -96,22 +93,19 @@ public static partial class IdentityChanges
     public static IdentityRecord WithKeyDisabled(this IdentityRecord record, string id, bool isDisabled)
     {
         var user = record.OwnerOfKey(id);
-        return record.Replace(user, user with { Keys = [.. user.Keys.Select(key => key.Id == id ? key with { IsDisabled = isDisabled } : key)] });
+        return record.With(user with { Keys = [.. user.Keys.Select(key => key.Id == id ? key with { IsDisabled = isDisabled } : key)] });
     }
 
     public static IdentityRecord WithoutKey(this IdentityRecord record, string id)
     {
         var user = record.OwnerOfKey(id);
-        return record.Replace(user, user with { Keys = [.. user.Keys.Where(key => key.Id != id)] });
+        return record.With(user with { Keys = [.. user.Keys.Where(key => key.Id != id)] });
     }
 
     public static IdentityRecord WithPolicy(this IdentityRecord record, User user, UserPolicy policy) =>
         record.WithPolicies(user, Add(user.Policies, policy, user.Name));
 
-    public static IdentityRecord WithoutPolicy(this IdentityRecord record, User user, string name) => record.WithPolicies(user, Remove(user.Policies, name));
-
-    public static IdentityRecord WithPolicies(this IdentityRecord record, User user, UserPolicy[] policies) =>
-        record.Replace(user, user with { Policies = policies });
+    public static IdentityRecord WithPolicies(this IdentityRecord record, User user, UserPolicy[] policies) => record.With(user with { Policies = policies });
 
     /// <summary>Adds a policy to those of a user, role or group, or replaces the one with the same name. The policy is checked first.</summary>
     public static UserPolicy[] Add(UserPolicy[] policies, UserPolicy policy, string owner)
@@ -175,12 +169,6 @@ public static partial class IdentityChanges
     private static User OwnerOfKey(this IdentityRecord record, string id) =>
         Array.Find(record.Users, user => user.Keys.Any(key => key.Id == id))
         ?? throw IdentityException.Missing($"The Access Key with id {id} cannot be found.");
-
-    private static IdentityRecord Replace(this IdentityRecord record, User old, User changed) =>
-        record with
-        {
-            Users = [.. record.Users.Select(user => user == old ? changed : user)],
-        };
 
     [GeneratedRegex(@"\A[A-Za-z0-9+=,.@_-]{1,64}\z")]
     private static partial Regex UserName();

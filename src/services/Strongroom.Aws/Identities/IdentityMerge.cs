@@ -10,8 +10,6 @@ public static class IdentityMerge
     /// <param name="common">The last identities that both servers had. Null if they never had the same.</param>
     public static IdentityRecord Join(IdentityRecord? common, IdentityRecord first, IdentityRecord second)
     {
-        ArgumentNullException.ThrowIfNull(first);
-        ArgumentNullException.ThrowIfNull(second);
         var users = Join(common?.Users, first.Users, second.Users, user => user.Id, Join);
         var joined = second with
         {

@@ -58,7 +58,7 @@ public static class RoleChanges
         var deleted = record.FindDeleted(ResourcePolicy.ParseTrust(role.Trust), role.TrustedIds);
         var exempt = deleted.Select(principal => principal.Id); // The new policy may keep deleted principals.
         changed = trust is null ? Checked(changed) : record.Trusting(changed with { Trust = trust }, exempt);
-        return record with { Roles = [.. record.AllRoles().Select(other => other == role ? changed : other)] };
+        return record.With(changed);
     }
 
     /// <inheritdoc cref="StatementCheck.FindOutdated" path="/summary"/>
@@ -84,11 +84,7 @@ public static class RoleChanges
             Roles = [.. record.AllRoles().Where(other => other != role)],
         };
 
-    public static IdentityRecord WithPolicies(this IdentityRecord record, Role role, UserPolicy[] policies) =>
-        record with
-        {
-            Roles = [.. record.AllRoles().Select(other => other == role ? role with { Policies = policies } : other)],
-        };
+    public static IdentityRecord WithPolicies(this IdentityRecord record, Role role, UserPolicy[] policies) => record.With(role with { Policies = policies });
 
     public static IdentityRecord WithGroup(this IdentityRecord record, string account, string name)
     {
@@ -103,22 +99,13 @@ public static class RoleChanges
             throw IdentityException.Limit($"There are already {MaxGroups} groups, which is the maximum.");
         }
 
-        return record with
-        {
-            Groups = [.. record.AllGroups(), new Group(account, name, [], [])],
-        };
+        return record.With(new Group(account, name, [], []));
     }
 
     public static IdentityRecord WithoutGroup(this IdentityRecord record, Group group) =>
         record with
         {
             Groups = [.. record.AllGroups().Where(other => other != group)],
-        };
-
-    public static IdentityRecord With(this IdentityRecord record, Group old, Group changed) =>
-        record with
-        {
-            Groups = [.. record.AllGroups().Select(group => group == old ? changed : group)],
         };
 
     // Returns the role with the unique ids of the principals in its new trust policy. Exempt ones need not exist.

@@ -15,43 +15,27 @@ public class SealedFile<T>(string folder, string name, JsonTypeInfo<T> type, Fun
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    // The file system's clock may give two changes the same time. So the file is read again after this time, even if its time is unchanged.
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
     private readonly string _file = Path.Combine(folder, name + ".sealed");
     private readonly string _root = Path.Combine(folder, "root.key");
-
-    // Always replaced as a whole, by the thread that read the file last.
-    private volatile Snapshot? _last;
-
-    private sealed record Snapshot(T? Record, DateTime Written, long LookAgain);
-
-    /// <summary>
-    /// The current record, or null if there is none. The file is read again after it was replaced, so a command's change takes effect when
-    /// the command ends.
-    /// </summary>
-    /// <exception cref="IdentityException">The file can't be read, or was changed.</exception>
-    public T? Current =>
-        _last is { } last && Environment.TickCount64 < last.LookAgain && File.GetLastWriteTimeUtc(_file) == last.Written ? last.Record : Read();
 
     /// <summary>Reads the record from the file. Null if there is none.</summary>
     /// <exception cref="IdentityException">The file can't be read, or was changed.</exception>
     public T? Read()
     {
-        T? record = null;
-        var written = File.GetLastWriteTimeUtc(_file); // read the time first, so that a file that is replaced meanwhile is read again
-        if (File.Exists(_file))
+        if (!File.Exists(_file))
         {
-            using var root = ServerRoot.Open(_root);
-            var plaintext = root.Open(name, File.ReadAllBytes(_file))
-                ?? throw new IdentityException($"{_file} can't be decrypted: it was changed, or does not belong to the root.key in the same folder.");
-            record = JsonSerializer.Deserialize(plaintext, type) ?? throw new IdentityException($"{_file} is empty.");
-            if (formatOf(record) != format)
-            {
-                throw new IdentityException($"{_file} has format {formatOf(record)}, but this version supports only format {format}.");
-            }
+            return null;
         }
 
-        _last = new Snapshot(record, written, Environment.TickCount64 + (long)Interval.TotalMilliseconds);
+        using var root = ServerRoot.Open(_root);
+        var plaintext = root.Open(name, File.ReadAllBytes(_file))
+            ?? throw new IdentityException($"{_file} can't be decrypted: it was changed, or does not belong to the root.key in the same folder.");
+        var record = JsonSerializer.Deserialize(plaintext, type) ?? throw new IdentityException($"{_file} is empty.");
+        if (formatOf(record) != format)
+        {
+            throw new IdentityException($"{_file} has format {formatOf(record)}, but this version supports only format {format}.");
+        }
+
         return record;
     }
 
@@ -63,7 +47,6 @@ public class SealedFile<T>(string folder, string name, JsonTypeInfo<T> type, Fun
         var changed = change(Read());
         using var root = ServerRoot.OpenOrCreate(_root);
         DurableFile.Replace(_file, root.Seal(name, JsonSerializer.SerializeToUtf8Bytes(changed, type)), OwnerOnly);
-        _last = null;
         return changed;
     }
 }

@@ -55,11 +55,7 @@ public sealed class SharedKeyUses(DeploymentRecords records)
         }
 
         var local = AccessKeyUses.Read(records.Folder);
-        var before = records.Read();
-        if (before.WritesTo(Merge(before, local)) is not [])
-        {
-            records.Change(all => Merge(all, local));
-        }
+        records.ChangeIfNeeded(all => Merge(all, local));
     }
 
     /// <summary>Deletes the uses of deleted keys and tokens, and adds local uses that are sufficiently newer.</summary>

@@ -26,4 +26,6 @@ public sealed record User(string Account, string Name, string Id, DateTimeOffset
     public Dictionary<string, string>? Tags { get; init; }
 
     public string Arn => $"arn:aws:iam::{Account}:user{Path ?? "/"}{Name}";
+
+    internal Caller ToCaller() => new(Account, Arn, Id);
 }

@@ -61,11 +61,7 @@ internal sealed class Condition
             throw new PolicyException($"The condition key {key} is not supported. Supported keys: {ConditionKeys.All}.");
         }
 
-        if (wanted.SelectMany(Wildcards.VariablesOf).FirstOrDefault(variable => !ConditionKeys.IsKnown(variable)) is { } unknown)
-        {
-            throw new PolicyException($"The variable ${{{unknown}}} is not supported. Supported variables: {ConditionKeys.All}.");
-        }
-
+        ConditionKeys.RequireKnownVariables(wanted);
         if (Array.Find(wanted, value => !CanCompare(value)) is { } wrong)
         {
             throw new PolicyException($"{name} of {key} can't be compared with '{wrong}'.");

@@ -142,6 +142,15 @@ public static class ConditionKeys
 
     public static bool IsKnown(string key) => Given.Contains(key) || Absent.Contains(key) || IsNamedByClient(key) || IsOfOtherService(key);
 
+    /// <exception cref="PolicyException">A variable in one of these texts is not a known key.</exception>
+    internal static void RequireKnownVariables(string[] texts)
+    {
+        if (texts.SelectMany(Wildcards.VariablesOf).FirstOrDefault(key => !IsKnown(key)) is { } unknown)
+        {
+            throw new PolicyException($"The variable ${{{unknown}}} is not supported. Supported variables: {All}.");
+        }
+    }
+
     /// <summary>Whether clients choose the key's ending, e.g. a tag's name. It can have several values.</summary>
     internal static bool IsNamedByClient(string key) => Array.Exists(Families, family => key.StartsWith(family, StringComparison.OrdinalIgnoreCase));
 
@@ -153,9 +162,6 @@ public static class ConditionKeys
         || (IsOfOtherService(key) && !key.StartsWith("iam:", StringComparison.OrdinalIgnoreCase) && !key.EndsWith(":sub", StringComparison.OrdinalIgnoreCase));
 
     public static string All => string.Join(", ", Given.Concat(Absent).Concat(Families.Select(family => family + "…")).Order(StringComparer.OrdinalIgnoreCase));
-
-    internal static Dictionary<string, string[]> Of(Caller caller, string region, string sourceIp, bool isSecure, DateTimeOffset now) =>
-        Of(caller, new CallOrigin(sourceIp, isSecure, region), now);
 
     internal static Dictionary<string, string[]> Of(Caller caller, CallOrigin origin, DateTimeOffset now, string? service = null)
     {

@@ -53,11 +53,7 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
             throw new PolicyException($"The action '{action}' is not * or service:operation.");
         }
 
-        if (resources.SelectMany(Wildcards.VariablesOf).FirstOrDefault(key => !ConditionKeys.IsKnown(key)) is { } unknown)
-        {
-            throw new PolicyException($"The variable ${{{unknown}}} is not supported. Supported variables: {ConditionKeys.All}.");
-        }
-
+        ConditionKeys.RequireKnownVariables(resources);
         var isDenial = effectText switch
         {
             "Deny" => true,

@@ -93,6 +93,16 @@ public sealed class DeploymentRecords(string folder)
         throw new IdentityException("Nothing was changed: for a minute, other changes of the shared records came first. Repeat the command.");
     }
 
+    /// <summary>Like <see cref="Change"/>, but does not ask the KMS if the change has no effect on this machine's copy.</summary>
+    internal void ChangeIfNeeded(Func<RecordSet, RecordSet> change)
+    {
+        var before = Read();
+        if (before.WritesTo(change(before)) is not [])
+        {
+            Change(change);
+        }
+    }
+
     /// <summary>Makes the next read look at the file. Call it after the folder was replaced.</summary>
     public void Invalidate()
     {

@@ -103,9 +103,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
     {
         http.Response.Headers[ProtocolHeader] = Name;
         http.Response.StatusCode = status;
-        http.Response.ContentType = content.Length == 0 ? null : MediaType;
-        http.Response.ContentLength = content.Length;
-        return http.Response.Body.WriteAsync(content).AsTask();
+        return http.Response.WriteBodyAsync(content.Length == 0 ? null : MediaType, content, CancellationToken.None).AsTask();
     }
 
     // Smithy: only the last four segments of the path count, and the service may have its namespace. STS has a model, but no IAwsApi.

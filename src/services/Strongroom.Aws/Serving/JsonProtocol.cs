@@ -110,8 +110,6 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
         using var content = new ClearedBytes(body is null ? default : JsonText.Bytes(body));
         Plaintexts.Clear(body ?? []);
         http.Response.StatusCode = status;
-        http.Response.ContentType = "application/x-amz-json-1.1";
-        http.Response.ContentLength = content.Bytes.Length;
-        await http.Response.Body.WriteAsync(content.Bytes);
+        await http.Response.WriteBodyAsync("application/x-amz-json-1.1", content.Bytes, CancellationToken.None);
     }
 }

@@ -65,9 +65,7 @@ internal sealed class QueryAnswer(string service, string version)
     private static async Task WriteAsync(HttpContext http, int status, string type, byte[] content)
     {
         http.Response.StatusCode = status;
-        http.Response.ContentType = type;
-        http.Response.ContentLength = content.Length;
-        await http.Response.Body.WriteAsync(content, http.RequestAborted);
+        await http.Response.WriteBodyAsync(type, content, http.RequestAborted);
     }
 
     // XML 1.0 does not allow control characters, not even escaped, and messages quote the client's input.

@@ -25,7 +25,6 @@ public static class RequestBody
     /// <exception cref="TooManyBodiesException">Incomplete bodies take too much memory, and this one began first.</exception>
     public static async ValueTask<byte[]?> ReadAsync(HttpRequest request)
     {
-        ArgumentNullException.ThrowIfNull(request);
         try
         {
             var read = await request.BodyReader.ReadAsync(request.HttpContext.RequestAborted);

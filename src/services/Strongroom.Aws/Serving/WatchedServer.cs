@@ -23,7 +23,6 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
 
     public async Task AnswerAsync(HttpContext http)
     {
-        ArgumentNullException.ThrowIfNull(http);
         if (IsAboutHealth(http.Request))
         {
             await WriteHealthAsync(http, await health.AskAsync());
@@ -65,7 +64,6 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
     /// <summary>Answers a health check with 200 or 503. The text is only for people.</summary>
     public static async Task WriteHealthAsync(HttpContext http, Trouble? trouble)
     {
-        ArgumentNullException.ThrowIfNull(http);
         var text = Encoding.UTF8.GetBytes($"{trouble?.Reason ?? "ok"}\n");
         http.Response.StatusCode = trouble is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
         http.Response.ContentType = "text/plain; charset=utf-8";

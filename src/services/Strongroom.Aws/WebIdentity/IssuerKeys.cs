@@ -79,11 +79,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
             fetched = [.. _entries.Values.Select(entry => entry.Last?.Published).OfType<PublishedKeys>().Where(IsCurrent)];
         }
 
-        var before = identities.Records.Read();
-        if (before.WritesTo(Merge(before)) is not [])
-        {
-            identities.Records.Change(Merge);
-        }
+        identities.Records.ChangeIfNeeded(Merge);
 
         RecordSet Merge(RecordSet records)
         {

@@ -196,10 +196,9 @@ internal sealed class ConsoleCalls(
         {
             return new DelegatedAnswer(null, away.Code, away.Message);
         }
-#pragma warning disable CA1031 // Whatever fails, the console gets an answer, and the log gets the cause.
         catch (Exception failure)
-#pragma warning restore CA1031
         {
+            // Whatever fails, the console gets an answer, and the log gets the cause.
             if (!cancel.IsCancellationRequested)
             {
                 log.CallFailed(failure, call.Api, call.Operation);

@@ -1,7 +1,7 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Delegation;
+using Strongroom.Aws.Logging;
 
 namespace Strongroom.ServiceHost.ConsoleApis;
 
@@ -17,7 +17,7 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller? caller)
     public JsonObject Json { get; } =
         new()
         {
-            ["eventVersion"] = "1.11",
+            ["eventVersion"] = CallLog.Version,
             ["userIdentity"] = caller is null
                 ? new JsonObject { ["invokedBy"] = $"{call.SessionName} (company login)" }
                 : new JsonObject
@@ -53,7 +53,7 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller? caller)
 
     public void Finish(DelegatedAnswer answer, DateTimeOffset now)
     {
-        Json["eventTime"] = now.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+        Json["eventTime"] = EventWriter.TimeText(now);
         Json["requestID"] = answer.Request;
         Json["eventID"] = answer.Request;
         if (answer.Output?["Credentials"] is { } issued)

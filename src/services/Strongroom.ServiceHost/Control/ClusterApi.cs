@@ -60,10 +60,9 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
             {
                 return;
             }
-#pragma warning disable CA1031 // Whatever keeps the API closed, the other work continues. The endpoint reports the cause.
             catch (Exception error)
-#pragma warning restore CA1031
             {
+                // Whatever keeps the API closed, the other work continues. The endpoint reports the cause.
                 _failure = error;
                 if (!_files.Exist)
                 {

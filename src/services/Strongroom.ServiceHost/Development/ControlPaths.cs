@@ -70,9 +70,7 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
     {
         var body = isSpaced ? Encoding.UTF8.GetBytes(Spaced(answer)) : JsonText.Bytes(answer);
         http.Response.StatusCode = status;
-        http.Response.ContentType = "application/json";
-        http.Response.ContentLength = body.Length;
-        return http.Response.Body.WriteAsync(body, http.RequestAborted).AsTask();
+        return http.Response.WriteBodyAsync("application/json", body, http.RequestAborted).AsTask();
     }
 
     // Scripts search LocalStack's answers as text, so the spaces must be those of Python's json.dumps.

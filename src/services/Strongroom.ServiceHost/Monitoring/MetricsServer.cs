@@ -73,9 +73,7 @@ internal sealed class MetricsServer(
         else if (path == "/metrics")
         {
             var text = Encoding.UTF8.GetBytes(await ReadAsync());
-            http.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
-            http.Response.ContentLength = text.Length;
-            await http.Response.Body.WriteAsync(text, http.RequestAborted);
+            await http.Response.WriteBodyAsync("text/plain; version=0.0.4; charset=utf-8", text, http.RequestAborted);
         }
         else if (path.StartsWith(HealthPrefix, StringComparison.Ordinal) && health.Checks.TryGetValue(path[HealthPrefix.Length..], out var check))
         {

@@ -87,7 +87,11 @@ internal sealed class ApiWorld : IDisposable
     /// <summary>The same for a certain caller.</summary>
     public async Task<JsonObject> CallAsync(string operation, JsonObject input, Caller caller, string region = Region)
     {
-        var rights = new CallerRights(new KnownIdentities(Identities), caller, ConditionKeys.Of(caller, region, "127.0.0.1", isSecure: true, Clock.Now));
+        var rights = new CallerRights(
+            new KnownIdentities(Identities),
+            caller,
+            ConditionKeys.Of(caller, new CallOrigin("127.0.0.1", IsSecure: true, region), Clock.Now)
+        );
         var answer = await _api.AnswerAsync(
             new AwsCall(operation, input, caller, region, "request") { Rights = rights },
             TestContext.Current.CancellationToken

@@ -68,7 +68,12 @@ public sealed class IdentityMergeTests
     public void Removed_policy_or_membership_is_not_restored() =>
         BothWays(
             record =>
-                With(record, one => one.WithoutPolicy(Alice(one), "old"), one => Members(one), one => one.WithPolicies(one.FindRole(Account, "worker"), [])),
+                With(
+                    record,
+                    one => one.WithPolicies(Alice(one), IdentityChanges.Remove(Alice(one).Policies, "old")),
+                    one => Members(one),
+                    one => one.WithPolicies(one.FindRole(Account, "worker"), [])
+                ),
             record =>
                 With(
                     record,
@@ -139,5 +144,5 @@ public sealed class IdentityMergeTests
     private static User Alice(IdentityRecord record) => record.Find(Account, "alice");
 
     private static IdentityRecord Members(IdentityRecord record, params string[] names) =>
-        record.FindGroup(Account, "readers") is var group ? record.With(group, group with { Members = names }) : record;
+        record.With(record.FindGroup(Account, "readers") with { Members = names });
 }

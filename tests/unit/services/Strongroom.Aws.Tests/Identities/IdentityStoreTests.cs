@@ -94,7 +94,8 @@ public sealed class IdentityStoreTests : IDisposable
         record = record.WithPolicy(record.Find(account, "alice"), new UserPolicy("p", """{"Statement":[]}"""));
         record = record.WithPolicy(record.Find(account, "alice"), new UserPolicy("p", """{"Version":"2012-10-17","Statement":[]}"""));
         Assert.Single(record.Find(account, "alice").Policies);
-        Assert.Empty(record.WithoutPolicy(record.Find(account, "alice"), "p").Find(account, "alice").Policies);
+        var withPolicy = record.Find(account, "alice");
+        Assert.Empty(record.WithPolicies(withPolicy, IdentityChanges.Remove(withPolicy.Policies, "p")).Find(account, "alice").Policies);
         Assert.Empty(record.WithoutUser(record.Find(account, "alice")).Users);
     }
 

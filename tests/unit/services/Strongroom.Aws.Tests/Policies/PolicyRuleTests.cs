@@ -93,6 +93,10 @@ public sealed class PolicyRuleTests
     private static Decision Decide(string policy, Caller caller) =>
         Policy.Decide(
             [Policy.Parse(policy)],
-            new PolicyRequest("kms:Decrypt", Key, ConditionKeys.Of(caller, "xx-central-1", "127.0.0.1", isSecure: true, DateTimeOffset.UnixEpoch))
+            new PolicyRequest(
+                "kms:Decrypt",
+                Key,
+                ConditionKeys.Of(caller, new CallOrigin("127.0.0.1", IsSecure: true, "xx-central-1"), DateTimeOffset.UnixEpoch)
+            )
         );
 }

@@ -197,16 +197,13 @@ public sealed class StsTests(ServedApi api)
         Assert.Equal(400, (await new TestRequest { Key = key }.SendAsync(api.Url)).Status);
         api.Identities.Change(record => record.WithGroup(api.Account, "readers"));
         api.Identities.Change(record =>
-            record.FindGroup(api.Account, "readers") is var group
-                ? record.With(
-                    group,
-                    group with
-                    {
-                        Members = ["member"],
-                        Policies = [new UserPolicy("test", """{"Statement":{"Effect":"Allow","Action":"cloudhsm:Describe*","Resource":"*"}}""")],
-                    }
-                )
-                : record
+            record.With(
+                record.FindGroup(api.Account, "readers") with
+                {
+                    Members = ["member"],
+                    Policies = [new UserPolicy("test", """{"Statement":{"Effect":"Allow","Action":"cloudhsm:Describe*","Resource":"*"}}""")],
+                }
+            )
         );
         Assert.Equal(200, (await new TestRequest { Key = key }.SendAsync(api.Url)).Status);
         api.Identities.Change(record => record.WithoutUser(record.Find(api.Account, "member")).WithUser(api.Account, "member", DateTimeOffset.UtcNow));
