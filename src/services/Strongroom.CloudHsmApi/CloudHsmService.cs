@@ -58,24 +58,24 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
         var policies = new ResourcePolicyOperations(records);
         _operations = new(StringComparer.Ordinal)
         {
-            ["CreateCluster"] = clusters.CreateAsync,
+            ["CreateCluster"] = Sync(clusters.Create),
             ["DescribeClusters"] = new DescribeClusters(records, fleet, _watch, time, troubles).AnswerAsync,
             ["InitializeCluster"] = new InitializeCluster(records, fleet, _watch).AnswerAsync,
             ["ModifyCluster"] = clusters.ModifyAsync,
-            ["DeleteCluster"] = clusters.DeleteAsync,
+            ["DeleteCluster"] = Sync(clusters.Delete),
             ["CreateHsm"] = hsms.CreateAsync,
             ["DeleteHsm"] = hsms.DeleteAsync,
-            ["DescribeBackups"] = backups.DescribeAsync,
+            ["DescribeBackups"] = Sync(backups.Describe),
             ["DeleteBackup"] = backups.DeleteAsync,
             ["RestoreBackup"] = backups.RestoreAsync,
-            ["ModifyBackupAttributes"] = backups.ModifyAttributesAsync,
-            ["CopyBackupToRegion"] = backups.CopyToRegionAsync,
-            ["PutResourcePolicy"] = policies.PutAsync,
-            ["GetResourcePolicy"] = policies.GetAsync,
-            ["DeleteResourcePolicy"] = policies.DeleteAsync,
-            ["TagResource"] = tags.TagAsync,
-            ["UntagResource"] = tags.UntagAsync,
-            ["ListTags"] = tags.ListAsync,
+            ["ModifyBackupAttributes"] = Sync(backups.ModifyAttributes),
+            ["CopyBackupToRegion"] = Sync(backups.CopyToRegion),
+            ["PutResourcePolicy"] = Sync(policies.Put),
+            ["GetResourcePolicy"] = Sync(policies.Get),
+            ["DeleteResourcePolicy"] = Sync(policies.Delete),
+            ["TagResource"] = Sync(tags.Tag),
+            ["UntagResource"] = Sync(tags.Untag),
+            ["ListTags"] = Sync(tags.List),
         };
     }
 
@@ -174,6 +174,8 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
         _work.Dispose();
         _records.Dispose();
     }
+
+    private static Func<AwsCall, CancellationToken, Task<JsonObject>> Sync(Func<AwsCall, JsonObject> answer) => (call, _) => Task.FromResult(answer(call));
 
     private static CloudHsmService Open(ApiFile records, Layout layout, string account, string region, TimeProvider time, ILogger log)
     {

@@ -10,7 +10,7 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
 {
     private const int MaxListed = 50;
 
-    public Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
+    public JsonObject Describe(AwsCall call)
     {
         var filters = Filters.Read(call.Input, "backupIds", "sourceBackupIds", "clusterIds", "states", "neverExpires");
         var isShared = call.Input.Flag("Shared");
@@ -27,7 +27,7 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
         var isDescending = !call.Input.Flag("SortAscending");
         var page = ListPage.Of(matches, backup => ListPage.ByTime(backup.Created, backup.Backup), call, MaxListed, isDescending);
         var backups = Members.Array(page.Items.Select(BackupDocument.Write));
-        return Task.FromResult(Members.Compact(new JsonObject { ["Backups"] = backups, ["NextToken"] = page.NextToken }));
+        return Members.Compact(new JsonObject { ["Backups"] = backups, ["NextToken"] = page.NextToken });
     }
 
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
@@ -35,7 +35,7 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
         var target = Require(records.Current.OwnBackup(call, call.Input.Text("BackupId")), BackupState.Ready);
         records.PermitDeletion(target.Content, $"{target.Backup} of {target.Created:u}: delete it in {DeletionNotices.Period.Days} days");
         var deletion = time.GetUtcNow() + DeletionNotices.Period;
-        var answer = await ChangeAsync(call, backup =>
+        var answer = Change(call, backup =>
             Require(backup, BackupState.Ready) with
             {
                 State = BackupState.PendingDeletion,
@@ -57,7 +57,7 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
         }
 
         // Ready but still announced: an earlier restore could not withdraw the notice, so it may be repeated.
-        var answer = await ChangeAsync(call, backup =>
+        var answer = Change(call, backup =>
         {
             var isRetry = backup is { State: BackupState.Ready, IsAnnounced: true };
             var entry = Require(backup, isRetry ? BackupState.Ready : BackupState.PendingDeletion);
@@ -74,11 +74,11 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
         return answer;
     }
 
-    public Task<JsonObject> ModifyAttributesAsync(AwsCall call, CancellationToken cancel) =>
-        ChangeAsync(call, backup => Require(backup, BackupState.Ready) with { NeverExpires = call.Input.Flag("NeverExpires") });
+    public JsonObject ModifyAttributes(AwsCall call) =>
+        Change(call, backup => Require(backup, BackupState.Ready) with { NeverExpires = call.Input.Flag("NeverExpires") });
 
     /// <summary>Any region can be the destination, because each region is only a directory of the deployment.</summary>
-    public Task<JsonObject> CopyToRegionAsync(AwsCall call, CancellationToken cancel)
+    public JsonObject CopyToRegion(AwsCall call)
     {
         var region = call.Input.Text("DestinationRegion");
         var tags = call.Input["TagList"] is null ? null : TagList.Read(call.Input);
@@ -120,7 +120,7 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
             ["SourceBackup"] = copy.Origin.Backup,
             ["SourceCluster"] = copy.Content,
         };
-        return Task.FromResult(new JsonObject { ["DestinationBackup"] = destination });
+        return new JsonObject { ["DestinationBackup"] = destination };
     }
 
     public static BackupEntry Require(BackupEntry backup, BackupState state)
@@ -148,10 +148,10 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
         }
     }
 
-    private Task<JsonObject> ChangeAsync(AwsCall call, Func<BackupEntry, BackupEntry> change)
+    private JsonObject Change(AwsCall call, Func<BackupEntry, BackupEntry> change)
     {
         var id = call.Input.Text("BackupId");
         var changed = records.ChangeSettingsOfBackup(id, record => record.With(change(record.OwnBackup(call, id)))).OwnBackup(call, id);
-        return Task.FromResult(new JsonObject { ["Backup"] = BackupDocument.Write(changed) });
+        return new JsonObject { ["Backup"] = BackupDocument.Write(changed) };
     }
 }

@@ -5,18 +5,17 @@ namespace Strongroom.CloudHsmApi.Backups;
 /// <summary>PutResourcePolicy, GetResourcePolicy and DeleteResourcePolicy. Only backups have resource policies.</summary>
 internal sealed class ResourcePolicyOperations(ApiFile records)
 {
-    public Task<JsonObject> PutAsync(AwsCall call, CancellationToken cancel)
+    public JsonObject Put(AwsCall call)
     {
         var policy = call.Input.OptionalText("Policy") ?? throw Refusal.Invalid("Policy is required.");
         var ids = PrincipalIdsOf(call, policy);
         var backup = Change(call, found => BackupOperations.Require(found, BackupState.Ready) with { Policy = policy, PolicyIds = ids });
-        return Task.FromResult(new JsonObject { ["ResourceArn"] = backup.Arn, ["Policy"] = policy });
+        return new JsonObject { ["ResourceArn"] = backup.Arn, ["Policy"] = policy };
     }
 
-    public Task<JsonObject> GetAsync(AwsCall call, CancellationToken cancel) =>
-        Task.FromResult(Members.Compact(new JsonObject { ["Policy"] = Show(call, Find(records.Current, call)) }));
+    public JsonObject Get(AwsCall call) => Members.Compact(new JsonObject { ["Policy"] = Show(call, Find(records.Current, call)) });
 
-    public Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
+    public JsonObject Delete(AwsCall call)
     {
         string? removed = null;
         var backup = Change(call, found =>
@@ -24,7 +23,7 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
             removed = Show(call, found);
             return found with { Policy = null, PolicyIds = null };
         });
-        return Task.FromResult(Members.Compact(new JsonObject { ["ResourceArn"] = backup.Arn, ["Policy"] = removed }));
+        return Members.Compact(new JsonObject { ["ResourceArn"] = backup.Arn, ["Policy"] = removed });
     }
 
     private static string? Show(AwsCall call, BackupEntry backup) => backup.Policy is null ? null : call.Rights.Show(backup.Policy, backup.PolicyIds);

@@ -12,7 +12,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
     private const int MinRetention = 7;
     private const int MaxRetention = 379;
 
-    public Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
+    public JsonObject Create(AwsCall call)
     {
         if (call.Input.OptionalText("NetworkType") is "DUALSTACK")
         {
@@ -54,7 +54,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
 
             return record.With(created);
         });
-        return Task.FromResult(Answer(created!, "CREATE_IN_PROGRESS"));
+        return Answer(created!, "CREATE_IN_PROGRESS");
     }
 
     public async Task<JsonObject> ModifyAsync(AwsCall call, CancellationToken cancel)
@@ -77,7 +77,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         return new JsonObject { ["Cluster"] = ClusterDocument.Write(cluster, snapshot, await fleet.ReadCertificatesAsync(id, snapshot, cancel), null) };
     }
 
-    public Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
+    public JsonObject Delete(AwsCall call)
     {
         var id = call.Input.Text("ClusterId");
         var changed = records.Change(record =>
@@ -91,7 +91,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
             return record.With(cluster with { IsDeleting = true });
         });
         work.Wake();
-        return Task.FromResult(Answer(changed.Find(id)!, "DELETE_IN_PROGRESS"));
+        return Answer(changed.Find(id)!, "DELETE_IN_PROGRESS");
     }
 
     public static ClusterEntry NotDeleting(ClusterEntry cluster) =>

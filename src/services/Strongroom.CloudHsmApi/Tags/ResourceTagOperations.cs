@@ -5,28 +5,28 @@ internal sealed class ResourceTagOperations(ApiFile records)
 {
     private const int MaxListed = 100;
 
-    public Task<JsonObject> TagAsync(AwsCall call, CancellationToken cancel)
+    public JsonObject Tag(AwsCall call)
     {
         var added = TagList.Read(call.Input);
-        return ChangeAsync(call, tags => TagList.Merge(tags, added));
+        return Change(call, tags => TagList.Merge(tags, added));
     }
 
-    public Task<JsonObject> UntagAsync(AwsCall call, CancellationToken cancel)
+    public JsonObject Untag(AwsCall call)
     {
         var removed = call.Input.Texts("TagKeyList").ToHashSet();
-        return ChangeAsync(call, tags => [.. tags.Where(tag => !removed.Contains(tag.Key))]);
+        return Change(call, tags => [.. tags.Where(tag => !removed.Contains(tag.Key))]);
     }
 
-    public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
+    public JsonObject List(AwsCall call)
     {
         var id = call.Input.Text("ResourceId");
         var tags = IsBackup(id) ? records.Current.OwnBackup(call, id).Tags : records.Current.OwnCluster(call, id).Tags;
         var page = ListPage.Of(tags.Index(), item => $"{item.Index:D3}", call, MaxListed);
         var list = TagList.Write(page.Items.Select(item => item.Item));
-        return Task.FromResult(Members.Compact(new JsonObject { ["TagList"] = list, ["NextToken"] = page.NextToken }));
+        return Members.Compact(new JsonObject { ["TagList"] = list, ["NextToken"] = page.NextToken });
     }
 
-    private Task<JsonObject> ChangeAsync(AwsCall call, Func<ResourceTag[], ResourceTag[]> change)
+    private JsonObject Change(AwsCall call, Func<ResourceTag[], ResourceTag[]> change)
     {
         var id = call.Input.Text("ResourceId");
         if (IsBackup(id))
@@ -46,7 +46,7 @@ internal sealed class ResourceTagOperations(ApiFile records)
             });
         }
 
-        return Task.FromResult(new JsonObject());
+        return [];
     }
 
     private static bool IsBackup(string id) => id.StartsWith("backup-", StringComparison.Ordinal);

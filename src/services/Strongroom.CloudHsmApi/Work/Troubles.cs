@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Strongroom.Files;
 
 namespace Strongroom.CloudHsmApi.Work;
 
@@ -8,22 +9,17 @@ namespace Strongroom.CloudHsmApi.Work;
 /// </summary>
 internal sealed class Troubles(TimeProvider time)
 {
-    private static readonly TimeSpan First = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(5);
+    private static readonly RetryPause First = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(5));
 
-    private readonly ConcurrentDictionary<string, (string Cause, TimeSpan Wait, long Since)> _all = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (string Cause, RetryPause Pause, long Since)> _all = new(StringComparer.Ordinal);
 
     /// <summary>Why the last attempt failed; null if it succeeded or if there was none.</summary>
     public string? Of(string subject) => _all.TryGetValue(subject, out var trouble) ? trouble.Cause : null;
 
-    public bool MayTry(string subject) => !_all.TryGetValue(subject, out var trouble) || time.GetElapsedTime(trouble.Since) >= trouble.Wait;
+    public bool MayTry(string subject) => !_all.TryGetValue(subject, out var trouble) || time.GetElapsedTime(trouble.Since) >= trouble.Pause.Length;
 
     public void Add(string subject, string cause) =>
-        _all.AddOrUpdate(
-            subject,
-            _ => (cause, First, time.GetTimestamp()),
-            (_, last) => (cause, last.Wait * 2 < MaxPause ? last.Wait * 2 : MaxPause, time.GetTimestamp())
-        );
+        _all.AddOrUpdate(subject, _ => (cause, First, time.GetTimestamp()), (_, last) => (cause, last.Pause.Next, time.GetTimestamp()));
 
     /// <summary>Forgets the failures, after a success or when the owner requests something new.</summary>
     public void Forget(string subject) => _all.TryRemove(subject, out _);
