@@ -21,7 +21,7 @@ internal static class ApprovalsTab
 
         Html[] waiting =
         [
-            .. visit.Site.Waiting.Of(cluster.Id).Where(entry => entry.Login.Role == login.Role).Select(entry => Show(visit, cluster, login, entry)),
+            .. visit.Site.Waiting.Of(cluster.Id).Where(entry => entry.Login.Role == login.Role).Select(entry => Show(cluster, login, entry)),
             .. await ClusterRequests.ShowAsync(visit, cluster, login),
         ];
         var tokens = await login.Client.ListQuorumTokensAsync(visit.Cancel);
@@ -157,6 +157,14 @@ internal static class ApprovalsTab
         return QuorumTokenFile.Bytes(ofUser, "signature", "The file");
     }
 
+    /// <summary>The steps of an approver: download the token file, sign it, and upload it.</summary>
+    public static Html SigningForm(ShownCluster cluster, ClusterLogin login, string item, string file) =>
+        Join(
+            Actions(LinkButton(cluster.Change("token", "", item), $"Download {file}")),
+            Code($"strongroom approve {file} --as {ShellWord.Quote(login.User)} --key KEY_FILE"),
+            Form.Of(cluster.Change("approve", "", item), Form.Submit("Approve"), Field.File("Signed token file", "token"))
+        );
+
     // An admin's token blocks the next request for the same service. A crypto user can't delete tokens, but can have
     // any number. Returns a sentence for each other change that has ended.
     private static async Task<string> EndTokenAsync(Visit visit, WaitingChanges.Entry ended)
@@ -215,7 +223,7 @@ internal static class ApprovalsTab
     private static RefusedException NoLongerWaits() =>
         new("This change no longer waits. It was made or withdrawn, it has expired, or its requester's login has ended.");
 
-    private static Html Show(Visit visit, ShownCluster cluster, ClusterLogin login, WaitingChanges.Entry entry) =>
+    private static Html Show(ShownCluster cluster, ClusterLogin login, WaitingChanges.Entry entry) =>
         Card(
             char.ToUpperInvariant(entry.Change.Text[0]) + entry.Change.Text[1..],
             Join(
@@ -225,9 +233,7 @@ internal static class ApprovalsTab
                     ("Expires", Time(entry.Expires))
                 ),
                 Hint("To approve, download the token file, sign it on your machine, and upload it. The command shows what your signature allows."),
-                Actions(LinkButton(cluster.Change("token", "", entry.Id), "Download approval.token")),
-                Code($"strongroom approve approval.token --as {ShellWord.Quote(login.User)} --key KEY_FILE"),
-                Form.Of(cluster.Change("approve", "", entry.Id), Form.Submit("Approve"), Field.File("Signed token file", "token"))
+                SigningForm(cluster, login, entry.Id, "approval.token")
             ),
             When(login == entry.Login, Form.Button("Withdraw", cluster.Change("withdraw", "", entry.Id)))
         );

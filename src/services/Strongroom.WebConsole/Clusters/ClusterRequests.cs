@@ -1,4 +1,3 @@
-using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Files;
 using Strongroom.Wire;
@@ -76,9 +75,7 @@ internal static class ClusterRequests
                     Hint("It also needs the identity CAs. The admin who has them approves with strongroom approve --ceremony FOLDER.")
                 ),
                 Hint("Ask the requester for the code. If it is the same, download the token file, sign it on your machine, and upload it."),
-                Actions(LinkButton(cluster.Change("token", "", Prefix + request.Id), "Download request.token")),
-                Code($"strongroom approve request.token --as {ShellWord.Quote(login.User)} --key KEY_FILE"),
-                Form.Of(cluster.Change("approve", "", Prefix + request.Id), Form.Submit("Approve"), Field.File("Signed token file", "token"))
+                ApprovalsTab.SigningForm(cluster, login, Prefix + request.Id, "request.token")
             )
         );
 }

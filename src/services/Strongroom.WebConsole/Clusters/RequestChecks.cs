@@ -2,6 +2,7 @@ using System.Text;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Clusters;
@@ -9,14 +10,11 @@ namespace Strongroom.WebConsole.Clusters;
 /// <summary>Finds mistakes in a change before people are asked to approve it. The HSM checks a change only after its approval, and has the last word.</summary>
 internal static class RequestChecks
 {
-    private const int MinPasswordLength = 8;
-    private const int MaxPasswordLength = 32;
-
     public static async Task OfUserAsync(Visit visit, HsmClient client, string name, Role role, string heir)
     {
         if (visit["do"] != "delete" && !IsValidPassword(visit.NewPassword()))
         {
-            throw new RefusedException($"The password must have {MinPasswordLength} to {MaxPasswordLength} bytes, and no colon.");
+            throw new RefusedException($"The password must have {PasswordRule.MinLength} to {PasswordRule.MaxLength} bytes, and no colon.");
         }
 
         await RequireUserAsync(visit, client, name, role, exists: visit["do"] != "create");
@@ -30,8 +28,11 @@ internal static class RequestChecks
         }
     }
 
-    private static bool IsValidPassword(string password) =>
-        Encoding.UTF8.GetByteCount(password) is >= MinPasswordLength and <= MaxPasswordLength && !password.Contains(':', StringComparison.Ordinal);
+    private static bool IsValidPassword(string password)
+    {
+        using var encoded = new ClearedBytes(Encoding.UTF8.GetBytes(password));
+        return PasswordRule.IsValid(encoded.Bytes.Span);
+    }
 
     public static async Task OfQuorumAsync(Visit visit, HsmClient client, QuorumService service, ulong value)
     {

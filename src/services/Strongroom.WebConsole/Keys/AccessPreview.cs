@@ -3,8 +3,6 @@ namespace Strongroom.WebConsole.Keys;
 /// <summary>Shows who gains and who loses access before a change of a key is saved, and lets the person confirm exactly that.</summary>
 internal static class AccessPreview
 {
-    private const string Seen = "seen";
-
     /// <summary>Asks the person to confirm a change of access. Null if it can be saved without a question.</summary>
     public static async Task<Reply?> AskAsync(Visit visit, string operation, JsonObject input)
     {
@@ -12,12 +10,12 @@ internal static class AccessPreview
         var report = change is null ? null : await DescribeAsync(visit, change);
         if (report is null)
         {
-            return KeyUsers.AskAboutOutsiders(visit, new ShownKey(visit.Id, new JsonObject()).Change(operation), "Nothing is saved yet.");
+            return KeyUsers.AskAboutOutsiders(visit, ShownKey.NamedBy(visit).Change(operation), "Nothing is saved yet.");
         }
 
         // A policy that locks its author out needs no question, because the KMS will refuse it.
         var affectsNobody = report.Items("Gains") is [] && report.Items("Losses") is [];
-        if (report.Flag("LocksOut") || affectsNobody || visit[Seen] == EffectHash(report))
+        if (report.Flag("LocksOut") || affectsNobody || visit[Form.Seen] == EffectHash(report))
         {
             return null;
         }
@@ -29,9 +27,8 @@ internal static class AccessPreview
     /// <summary>A form that sends the present form's values again, and saves them if their effect is still the same.</summary>
     public static Html Confirmation(Visit visit, string operation, JsonObject report)
     {
-        var values = visit.Form.Where(field => field.Key != Seen).SelectMany(field => field.Value, (field, value) => Field.Hidden(field.Key, value ?? ""));
-        var address = new ShownKey(visit.Id, new JsonObject()).Change(operation, visit.Http.Request.Query["item"].ToString().OrNull());
-        return Form.Of(address, Form.Submit("Confirm"), Join(values), Field.Hidden(Seen, EffectHash(report)));
+        var address = ShownKey.NamedBy(visit).Change(operation, visit.Http.Request.Query["item"].ToString().OrNull());
+        return Form.Confirm(visit, address, EffectHash(report));
     }
 
     // Null if the preview is denied, or the input is invalid, which the change itself reports. Other failures stop it.

@@ -28,7 +28,7 @@ internal static class KeyChanges
         };
         if (operation == "ScheduleKeyDeletion")
         {
-            var key = new ShownKey(visit.Id, new JsonObject());
+            var key = ShownKey.NamedBy(visit);
             visit.RequireConfirmation(key.TitleOf(await key.AliasesAsync(visit)));
         }
 
@@ -55,7 +55,7 @@ internal static class KeyChanges
     // DeleteAlias names no key, and somebody may have moved the alias since the page was shown.
     private static async Task RequireAliasOfKeyAsync(Visit visit, string alias)
     {
-        var aliases = await new ShownKey(visit.Id, new JsonObject()).ListAsync(visit, "ListAliases", "Aliases");
+        var aliases = await ShownKey.NamedBy(visit).ListAsync(visit, "ListAliases", "Aliases");
         if (!aliases.Exists(entry => entry.Text("AliasName") == alias))
         {
             throw new RefusedException($"Nothing was changed, because {alias} no longer belongs to this key. Load the page again.");

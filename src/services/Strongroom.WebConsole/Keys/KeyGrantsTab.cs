@@ -10,7 +10,7 @@ internal static class KeyGrantsTab
         var context = Field.Area("Required encryption context", "context", rows: 2, hint: "One name=value in each line.");
         var fields = Join(
             GranteeFields(await PeopleChoice.ReadAsync(visit)),
-            Field.Checks("Operations", "operation", OperationsOf(key).Select(name => (name, name))),
+            Field.Checks("Operations", "operation", OperationsOf(key)),
             Field.Optional("Name", "name"),
             When(key.Details.Text("KeySpec") == KmsKeyKind.Symmetric, context)
         );

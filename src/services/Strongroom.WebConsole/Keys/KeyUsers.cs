@@ -47,17 +47,15 @@ internal static class KeyUsers
     {
         var account = visit.Session.Person.Account;
         var outsiders = Typed(visit).Where(name => name != account && name.Split(':').ElementAtOrDefault(4) != account).ToArray();
-        if (outsiders is [] || visit["seen"] == string.Join(' ', outsiders))
+        if (outsiders is [] || visit[Form.Seen] == string.Join(' ', outsiders))
         {
             return null;
         }
 
-        var values = visit.Form.Where(field => field.Key != "seen").SelectMany(field => field.Value, (field, value) => Field.Hidden(field.Key, value ?? ""));
         var isPublic = outsiders.Contains("*");
         var who = isPublic ? "every account" : string.Join(", ", outsiders);
         var warning = Notice(isPublic ? "bad" : "warn", $"{state} This key's policy gives access to {who}.");
-        var confirm = Form.Of(address, Form.Submit("Confirm"), Join(values), Field.Hidden("seen", string.Join(' ', outsiders)));
-        return new Fragment(Join(warning, confirm));
+        return new Fragment(Join(warning, Form.Confirm(visit, address, string.Join(' ', outsiders))));
     }
 
     /// <summary>Returns a policy with more key users. A statement that somebody has edited may give other rights, so it stays as it is.</summary>

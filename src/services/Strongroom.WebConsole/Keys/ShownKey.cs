@@ -43,6 +43,9 @@ internal sealed record ShownKey(string Name, JsonNode Details)
             : "Never";
     }
 
+    /// <summary>Returns the key that the request names, without its details.</summary>
+    public static ShownKey NamedBy(Visit visit) => new(visit.Id, new JsonObject());
+
     public static async Task<ShownKey> ReadAsync(Visit visit)
     {
         var details = (await visit.KmsAsync("DescribeKey", new() { ["KeyId"] = visit.Id }))["KeyMetadata"]!;

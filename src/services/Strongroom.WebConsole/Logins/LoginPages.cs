@@ -1,4 +1,5 @@
 using Strongroom.Aws.Delegation;
+using Strongroom.Files;
 
 namespace Strongroom.WebConsole.Logins;
 
@@ -114,16 +115,10 @@ internal static class LoginPages
             throw new RefusedException("Too many people are logging in. Try again in a moment.");
         }
 
+        using var queued = new EnteredSemaphore(Queue);
         await Hashing.WaitAsync();
-        try
-        {
-            return visit.Site.Passwords.Check(userId, password, code);
-        }
-        finally
-        {
-            Hashing.Release();
-            Queue.Release();
-        }
+        using var hashing = new EnteredSemaphore(Hashing);
+        return visit.Site.Passwords.Check(userId, password, code);
     }
 
     /// <summary>Begins a session, which replaces the browser's previous one. A login that can't be written to the trail fails.</summary>

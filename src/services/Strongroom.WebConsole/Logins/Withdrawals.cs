@@ -29,7 +29,7 @@ internal static class Withdrawals
             {
                 await (calls ?? login.Calls).RequireAsync(ClusterLogin.Permission, new() { ["ClusterId"] = cluster }, login.Region, cancel);
             }
-            catch (RefusedException refusal) when (refusal.Code == "AccessDeniedException")
+            catch (RefusedException refusal) when (refusal.IsDenial)
             {
                 await session.LeaveAsync(cluster);
             }

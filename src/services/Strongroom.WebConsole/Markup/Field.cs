@@ -47,14 +47,14 @@ internal static class Field
             $"""<select name="{name}">{options.Select(option => H($"<option value=\"{option.Value}\"{When(option.Value == chosen, $" selected")}>{option.Text}</option>"))}</select>"""
         );
 
-    public static Html Choice(string label, string name, IEnumerable<string> options, string chosen = "", string hint = "") =>
-        Choice(label, name, options.Select(option => (option, option)), chosen, hint);
+    public static Html Choice(string label, string name, IEnumerable<string> options, string chosen = "") =>
+        Choice(label, name, options.Select(option => (option, option)), chosen);
 
     public static Html Check(string label, string name, bool isChecked = false, string value = "yes") =>
         $"""<label class="check"><input type="checkbox" name="{name}" value="{value}"{When(isChecked, $" checked")}>{label}</label>""";
 
-    public static Html Checks(string legend, string name, IEnumerable<(string Value, string Text)> options, string hint = "") =>
-        $"""<fieldset><legend>{legend}</legend>{When(hint.Length > 0, Hint(hint))}<div class="checks">{options.Select(option => Check(option.Text, name, value: option.Value))}</div></fieldset>""";
+    public static Html Checks(string legend, string name, IEnumerable<string> options) =>
+        $"""<fieldset><legend>{legend}</legend><div class="checks">{options.Select(option => Check(option, name, value: option))}</div></fieldset>""";
 
     public static Html Hidden(string name, string value) => $"""<input type="hidden" name="{name}" value="{value}">""";
 

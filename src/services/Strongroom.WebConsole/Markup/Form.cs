@@ -4,6 +4,9 @@ namespace Strongroom.WebConsole.Markup;
 /// <remarks>The attribute data-needs names a button's action for <see cref="ForbiddenActions"/>. If it is empty, the form names the action.</remarks>
 internal static class Form
 {
+    /// <summary>The field with the mark of <see cref="Confirm"/>.</summary>
+    public const string Seen = "seen";
+
     /// <param name="buttons">From <see cref="Submit"/>.</param>
     public static Html Of(string action, Html buttons, params Html?[] fields) =>
         $"""<form method="post" action="{action}">{fields}<div class="actions">{buttons}</div></form><div class="result" aria-live="polite"></div>""";
@@ -26,6 +29,13 @@ internal static class Form
 
     /// <summary>Like <see cref="Dialog(string, string, string, Html[])"/>, for operations that destroy something or take access away.</summary>
     public static Html Danger(string text, string title, string action, params Html?[] fields) => Dialog(text, "danger", title, action, fields);
+
+    /// <summary>A button that sends the request's form again, with a mark of what the person has seen.</summary>
+    public static Html Confirm(Visit visit, string action, string mark)
+    {
+        var values = visit.Form.Where(field => field.Key != Seen).SelectMany(field => field.Value, (field, value) => Field.Hidden(field.Key, value ?? ""));
+        return Of(action, Submit("Confirm"), Join(values), Field.Hidden(Seen, mark));
+    }
 
     /// <summary>The filters of a list. They become part of the address, so that people can share it.</summary>
     public static Html Filter(string action, params Html?[] fields) =>

@@ -37,7 +37,7 @@ internal static class Answers
         return items;
     }
 
-    public static JsonArray ToJson(this IEnumerable<string> texts) => new([.. texts.Select(text => (JsonNode)text)]);
+    public static JsonArray ToJson(this IEnumerable<string> texts) => Aws.Members.TextArray(texts);
 
     public static string Indented(this JsonNode node) => node.ToJsonString(Readable);
 

@@ -71,10 +71,9 @@ internal static class Authorizer
                 reply = await route.Run(visit);
                 return reply is Done { Tone: "bad" } failed ? Outcome("Refused", failed.Message) : Outcome(null, "");
             }
-#pragma warning disable CA1031 // Every failure is logged as the operation's outcome, and then thrown again.
             catch (Exception failure)
-#pragma warning restore CA1031
             {
+                // Every failure is logged as the operation's outcome, and then thrown again.
                 refusal = Failures.Explain(visit, failure);
                 var isInterrupted = failure is HsmUnreachableException or OperationCanceledException;
                 return Outcome(isInterrupted ? OperationOutcome.Unknown : refusal.Code.OrNull() ?? "InvalidInput", refusal.Message);

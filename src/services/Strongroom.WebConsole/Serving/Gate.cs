@@ -51,10 +51,9 @@ internal sealed class Gate(Site site)
         {
             // The browser has left.
         }
-#pragma warning disable CA1031 // The person sees every failure, and the log gets the cause of those that are not expected.
         catch (Exception failure)
-#pragma warning restore CA1031
         {
+            // The person sees every failure, and the log gets the cause of those that are not expected.
             var refusal = Failures.Explain(visit, failure);
             if (http.Response.HasStarted)
             {
@@ -82,12 +81,7 @@ internal sealed class Gate(Site site)
             : new Fragment(body);
     }
 
-    private static Task WriteAsync(HttpContext http, string type, byte[] content)
-    {
-        http.Response.ContentType = type;
-        http.Response.ContentLength = content.Length;
-        return http.Response.Body.WriteAsync(content, http.RequestAborted).AsTask();
-    }
+    private static Task WriteAsync(HttpContext http, string type, byte[] content) => http.Response.WriteBodyAsync(type, content, http.RequestAborted).AsTask();
 
     private static async Task StreamAsync(HttpContext http, Download file)
     {
