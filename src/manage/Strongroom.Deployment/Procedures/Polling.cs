@@ -3,21 +3,24 @@ namespace Strongroom.Deployment.Procedures;
 /// <summary>Waits for a condition. It is tested at least once, and once more after each pause.</summary>
 internal static class Polling
 {
-    /// <returns>False if the time is over first.</returns>
-    public static async Task<bool> WaitUntilAsync(this PollTimer poll, Func<Task<bool>> condition, CancellationToken cancel)
+    /// <returns>The last value. It is not the wanted one if the time is over first.</returns>
+    public static async Task<T> ReadUntilAsync<T>(this PollTimer poll, Func<Task<T>> read, Func<T, bool> isWanted, CancellationToken cancel)
     {
-        while (!await condition())
+        while (true)
         {
-            if (poll.IsOver)
+            var value = await read();
+            if (isWanted(value) || poll.IsOver)
             {
-                return false;
+                return value;
             }
 
             await poll.PauseAsync(cancel);
         }
-
-        return true;
     }
+
+    /// <returns>False if the time is over first.</returns>
+    public static Task<bool> WaitUntilAsync(this PollTimer poll, Func<Task<bool>> condition, CancellationToken cancel) =>
+        poll.ReadUntilAsync(condition, isMet => isMet, cancel);
 
     /// <returns>False if the time is over first.</returns>
     public static Task<bool> WaitUntilAsync(this PollTimer poll, Func<bool> condition, CancellationToken cancel) =>

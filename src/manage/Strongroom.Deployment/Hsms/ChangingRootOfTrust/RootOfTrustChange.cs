@@ -80,11 +80,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
     internal async Task AwaitFinishedAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var poll = new PollTimer(TimeSpan.FromMinutes(1), time);
-        while (!poll.IsOver && (await _clusters.ReportAsync(hsm, cancel)).FormerRootOpensStore)
-        {
-            await poll.PauseAsync(cancel);
-        }
-
+        await poll.WaitUntilAsync(async () => !(await _clusters.ReportAsync(hsm, cancel)).FormerRootOpensStore, cancel);
         await RequireFinishedAsync(hsm, cancel);
     }
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Store;
 using Strongroom.Store.Etcd.Administration;
 
@@ -23,13 +24,13 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
     private static readonly TimeProvider Time = TimeProvider.System;
 
     // Only the loop uses the following fields.
+    private readonly RepeatFilter _failures = new(log.MemberNotKept);
     private (MachineList List, IEtcdAdministrator Etcd)? _connection;
     private (string Certificate, long Since)? _silentJoin;
     private long _lastCheck;
     private long _lastContact;
     private bool _isSettled;
     private bool _hasLeader;
-    private string? _failure;
 
     private volatile bool _isBusy;
 
@@ -83,15 +84,11 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         try
         {
             await KeepAsync(cancel);
-            _failure = null;
+            _failures.Reset();
         }
         catch (Exception failed) when (failed is RefusalException or StoreException or IOException or UnauthorizedAccessException)
         {
-            if (_failure != failed.Message)
-            {
-                _failure = failed.Message;
-                log.MemberNotKept(_failure);
-            }
+            _failures.Report(failed.Message);
         }
         finally
         {

@@ -6,6 +6,7 @@ using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 
@@ -76,17 +77,8 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
 
     private (string, Func<CancellationToken, Task>) Loop(string name, TimeSpan interval, Func<CancellationToken, Task> step)
     {
-        var lastCause = "";
-        return (name, stop => Background.RepeatAsync(interval, Time, cancel => Task.Run(() => step(cancel), cancel), IsExpected, Report, stop));
-
-        void Report(string cause)
-        {
-            if (cause != lastCause)
-            {
-                lastCause = cause;
-                log.ForkStepFailed(name, cause);
-            }
-        }
+        var failures = new RepeatFilter(cause => log.ForkStepFailed(name, cause));
+        return (name, stop => Background.RepeatAsync(interval, Time, cancel => Task.Run(() => step(cancel), cancel), IsExpected, failures.Report, stop));
     }
 
     private RepositoryCheck CheckOf(HsmRecord hsm) => _checks.GetOrAdd(hsm.Hsm, _ => new(layout, hsm));

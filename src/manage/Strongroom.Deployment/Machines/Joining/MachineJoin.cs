@@ -173,12 +173,10 @@ public sealed class MachineJoin(
     private async Task AwaitServiceAsync(CancellationToken cancel)
     {
         await new SupervisorControl(layout, time).StartAsync(cancel);
-        for (var poll = new PollTimer(ServesWithin, time); await FindObstacleAsync(cancel) is { } obstacle; await poll.PauseAsync(cancel))
+        var poll = new PollTimer(ServesWithin, time);
+        if (await poll.ReadUntilAsync(() => FindObstacleAsync(cancel), found => found is null, cancel) is { } obstacle)
         {
-            if (poll.IsOver)
-            {
-                throw new RefusalException($"{name} is admitted, but does not serve yet: {obstacle}.", OwnCommand.In(layout, "status"));
-            }
+            throw new RefusalException($"{name} is admitted, but does not serve yet: {obstacle}.", OwnCommand.In(layout, "status"));
         }
 
         new EndpointSetup(layout, time).Follow();

@@ -20,6 +20,7 @@ using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Deployment.Machines.Removing;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Metrics;
@@ -202,10 +203,7 @@ public sealed class MachineServer(
         }
 
         var poll = new PollTimer(TrailClosesWithin, time);
-        while (!poll.IsOver && !TrailClosure.IsClosed(new(new TrailFolders(layout).Own)))
-        {
-            await poll.PauseAsync(cancel);
-        }
+        await poll.WaitUntilAsync(() => TrailClosure.IsClosed(new(new TrailFolders(layout).Own)), cancel);
     }
 
     private async Task<bool> IsRemovalApprovedAsync(MachineList list, Machine own, HsmRecord hsm, CancellationToken cancel)

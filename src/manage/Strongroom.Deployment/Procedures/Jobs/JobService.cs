@@ -10,10 +10,10 @@ public sealed class JobService(Layout layout, ILogger log) : IProgress<ProgressR
 
     // Only the loop uses these fields.
     private readonly Dictionary<string, (DeployedCluster Cluster, JobRecords Records)> _clusters = [];
-    private string? _failure;
+    private readonly RepeatFilter _failures = new(log.JobNotRun);
 
     public Task RunAsync(CancellationToken stop) =>
-        Background.RepeatAsync(Interval, TimeProvider.System, cancel => Task.Run(() => StepAsync(cancel), cancel), JobWorker.IsFailure, NoteFailure, stop);
+        Background.RepeatAsync(Interval, TimeProvider.System, cancel => Task.Run(() => StepAsync(cancel), cancel), JobWorker.IsFailure, _failures.Report, stop);
 
     void IProgress<ProgressReport>.Report(ProgressReport value)
     {
@@ -55,15 +55,6 @@ public sealed class JobService(Layout layout, ILogger log) : IProgress<ProgressR
             {
                 await worker.StepAsync(state, cancel);
             }
-        }
-    }
-
-    private void NoteFailure(string cause)
-    {
-        if (cause != _failure)
-        {
-            _failure = cause;
-            log.JobNotRun(cause);
         }
     }
 }

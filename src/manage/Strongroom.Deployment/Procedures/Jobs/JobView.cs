@@ -7,7 +7,7 @@ namespace Strongroom.Deployment.Procedures.Jobs;
 internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
 {
     private readonly HashSet<string> _finished = [];
-    private string? _lastNote;
+    private readonly RepeatFilter _notes = new(progress.Note);
 
     public static IEnumerable<Finding> Find(Layout layout, DeployedCluster cluster) => FindingsOf(layout, new JobRecords(layout, cluster).ListOpen());
 
@@ -22,11 +22,9 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
             progress.Done($"{member.Title} has done its part");
         }
 
-        var text = Describe(state);
-        if (text is not null && text != _lastNote)
+        if (Describe(state) is { } text)
         {
-            _lastNote = text;
-            progress.Note(text);
+            _notes.Report(text);
         }
     }
 

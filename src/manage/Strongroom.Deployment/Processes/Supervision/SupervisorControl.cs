@@ -281,15 +281,10 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         }
 
         var poll = new PollTimer(StartWithin, _time);
-        while (await FindOutageAsync(awaited, cancel) is { } cause)
+        if (await poll.ReadUntilAsync(() => FindOutageAsync(awaited, cancel), found => found is null, cancel) is { } cause)
         {
-            if (poll.IsOver)
-            {
-                var status = Procedures.Reporting.OwnCommand.In(layout, "status");
-                throw new RefusalException($"The servers don't serve after their restart: {cause}", status);
-            }
-
-            await poll.PauseAsync(cancel);
+            var status = Procedures.Reporting.OwnCommand.In(layout, "status");
+            throw new RefusalException($"The servers don't serve after their restart: {cause}", status);
         }
     }
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Processes.UserSeparation;
 
@@ -15,7 +16,7 @@ public static class LaunchedEtcd
     public static async Task<bool> RunAsync(Layout layout, string[] arguments, Stream output, ILogger log, CancellationToken stop)
     {
         // A member that keeps ending counts as damaged, and is replaced. So the stand-in does not end when it can't start etcd.
-        string? lastFailure = null;
+        var failures = new RepeatFilter(log.LaunchFailed);
         while (!stop.IsCancellationRequested)
         {
             try
@@ -24,11 +25,7 @@ public static class LaunchedEtcd
             }
             catch (Exception failed) when (failed is RefusalException or IOException or UnauthorizedAccessException)
             {
-                if (lastFailure != failed.Message)
-                {
-                    lastFailure = failed.Message;
-                    log.LaunchFailed(lastFailure);
-                }
+                failures.Report(failed.Message);
             }
 
             await Background.PauseAsync(Interval, TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -43,7 +40,7 @@ public static class LaunchedEtcd
     /// <summary>Shares files repeatedly while etcd runs, and once more after its end. A failure does not stop etcd.</summary>
     internal static async Task KeepSharedAsync(Action share, TimeSpan interval, Task etcd, ILogger log)
     {
-        string? lastFailure = null;
+        var failures = new RepeatFilter(log.NotShared);
         bool hasEnded;
         do
         {
@@ -54,11 +51,7 @@ public static class LaunchedEtcd
             }
             catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
             {
-                if (lastFailure != failed.Message)
-                {
-                    lastFailure = failed.Message;
-                    log.NotShared(lastFailure);
-                }
+                failures.Report(failed.Message);
             }
         } while (!hasEnded);
     }

@@ -48,11 +48,7 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
         // A new supervisor replaces the servers, but takes etcd over. It needs a moment to find the running processes.
         await supervisor.StartAsync(cancel);
         var poll = new PollTimer(SupervisedProcess.StopWithin, time);
-        while (!poll.IsOver && await IsSupervisorSearchingAsync(cancel))
-        {
-            await poll.PauseAsync(cancel);
-        }
-
+        await poll.WaitUntilAsync(async () => !await IsSupervisorSearchingAsync(cancel), cancel);
         await RestartChildrenAsync(supervisor, cancel);
     }
 

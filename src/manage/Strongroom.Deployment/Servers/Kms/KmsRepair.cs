@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Kms.Records;
 using Strongroom.Store;
@@ -49,16 +50,10 @@ public sealed class KmsRepair(
         var approval = await approve(kmsRecord, statement);
         await _kms.AskAsync(new() { AcceptDamage = approval.ToArray() }, cancel);
         var poll = new PollTimer(Within, time);
-        report = await _kms.ReadAsync(cancel);
-        while (report.Damaged == damaged)
+        report = await poll.ReadUntilAsync(() => _kms.ReadAsync(cancel), next => next.Damaged != damaged, cancel);
+        if (report.Damaged == damaged)
         {
-            if (poll.IsOver)
-            {
-                throw new RefusalException("The admins have approved it, but the KMS does not serve yet.", OwnCommand.In(layout, "status"));
-            }
-
-            await poll.PauseAsync(cancel);
-            report = await _kms.ReadAsync(cancel);
+            throw new RefusalException("The admins have approved it, but the KMS does not serve yet.", OwnCommand.In(layout, "status"));
         }
 
         if (report.Damaged is not null)

@@ -7,6 +7,7 @@ using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.Endpoint;
@@ -98,17 +99,15 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
 
         // A key that another machine has just created arrives within a second.
         var poll = new PollTimer(TimeSpan.FromSeconds(1), time);
-        while (await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { FindKey = kmsKey }, cancel) is { IsKeyMissing: true })
+        if (!await poll.WaitUntilAsync(MayExistAsync, cancel))
         {
-            if (poll.IsOver)
-            {
-                throw new RefusalException($"The KMS has no key {kmsKey}.", "Create the key and its alias first: aws kms create-key");
-            }
-
-            await poll.PauseAsync(cancel);
+            throw new RefusalException($"The KMS has no key {kmsKey}.", "Create the key and its alias first: aws kms create-key");
         }
 
         AddSecret(mount, id, kmsKey);
+
+        async Task<bool> MayExistAsync() =>
+            await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { FindKey = kmsKey }, cancel) is not { IsKeyMissing: true };
     }
 
     /// <summary>Adds a secret without a data key. An existing data key under the same KMS key is kept.</summary>
