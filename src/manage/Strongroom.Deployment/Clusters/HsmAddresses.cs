@@ -18,7 +18,6 @@ public sealed class HsmAddresses(Layout layout)
     /// <exception cref="RefusalException">The HSM can't serve at this address.</exception>
     public void Set(HsmRecord hsm, IPAddress address)
     {
-        ArgumentNullException.ThrowIfNull(hsm);
         var id = hsm.Id;
         if (HsmSettings.ReadAddress(layout, id) == address.ToString())
         {

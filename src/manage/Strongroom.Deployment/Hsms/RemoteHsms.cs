@@ -40,44 +40,36 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     /// <summary>Whether an HSM answers. A refusal of this machine's client certificate is an answer too.</summary>
     public async Task<bool> AnswersAsync(HsmPlace place, CancellationToken cancel)
     {
-        var options = OptionsForOnly(new(IPAddress.Parse(place.Address), place.Port));
-        return await FindTroubleAsync(options, TryAsync, AnswerWithin, cancel) is NoTrouble;
-
-        static async Task<string?> TryAsync(HsmClient client, CancellationToken within)
-        {
-            try
-            {
-                return (await client.GetClusterInfoAsync(within)).Version;
-            }
-            catch (HsmUnreachableException refused) when (refused.IsCertificateRefused)
-            {
-                return null;
-            }
-        }
+        var hsm = new IPEndPoint(IPAddress.Parse(place.Address), place.Port);
+        return await FindTroubleAtAsync(hsm, async (client, within) => await client.GetClusterInfoAsync(within), cancel) is NoTrouble;
     }
 
     /// <summary>Uses a key at one HSM. Returns null if that can't be tried, because the HSM is too old or this machine has no client certificate.</summary>
     public async Task<HsmProbe?> ProbeAsync(IPEndPoint hsm, CancellationToken cancel)
     {
         HsmProbe? probe = null;
-        var trouble = await FindTroubleAsync(OptionsForOnly(hsm), TryAsync, AnswerWithin, cancel);
+        var trouble = await FindTroubleAtAsync(hsm, async (client, within) => probe = await HsmProbe.RunAsync(client, cluster.ClusterId!, within), cancel);
         return trouble is NoTrouble ? probe : new(cluster.ClusterId!, trouble);
+    }
 
-        async Task<HsmProbe?> TryAsync(HsmClient client, CancellationToken within)
+    private Task<string> FindTroubleAtAsync(IPEndPoint hsm, Func<HsmClient, CancellationToken, Task> ask, CancellationToken cancel)
+    {
+        var options = cluster with { Hsms = [hsm], FollowCluster = false, StopsWhenCertificateIsRefused = true };
+        return FindTroubleAsync(options, TryAsync, AnswerWithin, cancel);
+
+        async Task<bool> TryAsync(HsmClient client, CancellationToken within)
         {
             try
             {
-                probe = await HsmProbe.RunAsync(client, cluster.ClusterId!, within);
-                return probe;
+                await ask(client, within);
+                return true;
             }
             catch (HsmUnreachableException refused) when (refused.IsCertificateRefused)
             {
-                return null;
+                return false; // This refusal is an answer too, so it is no trouble.
             }
         }
     }
-
-    private HsmClientOptions OptionsForOnly(IPEndPoint hsm) => cluster with { Hsms = [hsm], FollowCluster = false, StopsWhenCertificateIsRefused = true };
 
     private async Task<HsmDescription> DescribeAsync(HsmPlace place, CancellationToken cancel)
     {

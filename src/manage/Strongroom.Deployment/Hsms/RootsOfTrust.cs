@@ -32,8 +32,6 @@ public static class RootsOfTrust
     /// <summary>Writes an HSM's present root of trust into strongroom.json and hsm.json. The caller must have the deployment's lock.</summary>
     public static void Follow(Layout layout, HsmRecord hsm)
     {
-        ArgumentNullException.ThrowIfNull(layout);
-        ArgumentNullException.ThrowIfNull(hsm);
         var id = hsm.Id;
         if (RootOfTrustFiles.NameOf(layout.Hsm(id)) is { } name && All.Contains(name))
         {

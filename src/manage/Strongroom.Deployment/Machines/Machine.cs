@@ -10,6 +10,9 @@ namespace Strongroom.Deployment.Machines;
 /// <param name="Store">The etcd in which it has a member. Records of other etcds come from a backup, or from before a recovery.</param>
 public sealed partial record Machine(string Name, string Zone, string Address, string Certificate, string Store)
 {
+    /// <summary>The <see cref="Store"/> of a machine whose removal has finished. No etcd has this name.</summary>
+    internal const string RemovedStore = "removed";
+
     public static RecordKind<Machine> Kind { get; } = new("machines", MachineJson.Default.Machine, machine => machine.Name);
 
     public string[] Hsms { get; set; } = [];

@@ -97,6 +97,10 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
 
     public void Delete(Machine meant) => Change(all => all.Where(machine => machine.Certificate != meant.Certificate));
 
+    /// <summary>Changes this machine's member in strongroom.json. <see cref="Member"/> keeps its earlier value.</summary>
+    internal void ChangeMember(Func<ManagedMember, ManagedMember> change) =>
+        DeploymentFile.Change(layout, cluster, entry => entry with { Member = change(entry.Member!) });
+
     /// <summary>Saves the list in this machine's files, and trusts the certificates of these machines.</summary>
     public void Keep(Machine[] machines)
     {

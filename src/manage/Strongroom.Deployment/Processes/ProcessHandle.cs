@@ -18,8 +18,6 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     private const int NoSuchProcess = 3;
     private const int InvalidArgument = 22;
     private const short Readable = 1; // POLLIN: the process has ended
-    private const int SocketLevel = 1;
-    private const int PeerCredentials = 17;
 
     // The C library has functions for these system calls only since version 2.36.
     private const nint PidfdSendSignal = 424;
@@ -74,11 +72,9 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
             return null;
         }
 
-        Span<byte> credentials = stackalloc byte[12]; // struct ucred: pid, uid, gid
         try
         {
-            connection.GetRawSocketOption(SocketLevel, PeerCredentials, credentials);
-            var process = Open(MemoryMarshal.Read<int>(credentials));
+            var process = Open(UnixUser.ReadPeer(connection).Pid);
 
             // If the process had ended before it was opened here, the kernel would have closed the connection.
             if (process is not null && connection.Poll(0, SelectMode.SelectRead))

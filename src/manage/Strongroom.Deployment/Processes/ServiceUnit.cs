@@ -23,7 +23,6 @@ public static partial class ServiceUnit
     /// <summary>The service that can run DIR, even if it is not enabled; null if there is none, or if systemd does not run.</summary>
     public static string? Installed(Layout layout)
     {
-        ArgumentNullException.ThrowIfNull(layout);
         var unit = (layout.Root == Home ? "strongroom" : "strongroom@") + Ending;
         return SystemdFiles.IsInstalled(unit) ? NameFor(layout.Root) : null;
     }
@@ -36,16 +35,11 @@ public static partial class ServiceUnit
     }
 
     /// <summary>The service that starts DIR when the machine starts; null if there is none.</summary>
-    public static string? Enabled(Layout layout)
-    {
-        ArgumentNullException.ThrowIfNull(layout);
-        return NameFor(layout.Root) is { } name && SystemdFiles.IsEnabled(name + Ending) ? name : null;
-    }
+    public static string? Enabled(Layout layout) => NameFor(layout.Root) is { } name && SystemdFiles.IsEnabled(name + Ending) ? name : null;
 
     /// <summary>The service whose supervisor runs DIR now; null if a command started the supervisor, or if none runs.</summary>
     public static string? Running(Layout layout)
     {
-        ArgumentNullException.ThrowIfNull(layout);
         using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
         return supervisor is null ? null : Of(supervisor.Id);
     }
@@ -109,7 +103,6 @@ public static partial class ServiceUnit
 
     private static bool CanAccess(Layout layout, string path, int mode)
     {
-        ArgumentNullException.ThrowIfNull(layout);
         using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
 
         // This path shows the files as the supervisor sees them (proc(5)).

@@ -26,11 +26,13 @@ public static unsafe partial class UnixUser
     }
 
     /// <summary>The user of the process at the other end of a Unix socket.</summary>
-    internal static uint OfPeer(Socket connection)
+    internal static uint OfPeer(Socket connection) => ReadPeer(connection).User;
+
+    internal static (int Pid, uint User) ReadPeer(Socket connection)
     {
         Span<byte> credentials = stackalloc byte[12]; // struct ucred: pid, uid, gid
         connection.GetRawSocketOption(SocketLevel, PeerCredentials, credentials);
-        return MemoryMarshal.Read<uint>(credentials[4..]);
+        return (MemoryMarshal.Read<int>(credentials), MemoryMarshal.Read<uint>(credentials[4..]));
     }
 
     /// <summary>Refuses a connection unless it comes from this process's user or from the guest.</summary>

@@ -90,10 +90,11 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         using var heldLock = BundleFiles.LockDraft(file);
         var hasCryptoUser = (await _list.ListUsersAsync(cancel)).Any(user => user.Name == name && user.Role == (ulong)Role.CryptoUser);
         var iamUser = _list.HasKms ? ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) : null;
+        var isNew = overlap is null;
         var (draft, isSet) = await FindDraftAsync(name, file, hasCryptoUser, iamUser, cancel);
         if (!isSet)
         {
-            RequireRoomFor(name, hasCryptoUser, iamUser, isNew: overlap is null);
+            RequireRoomFor(name, hasCryptoUser, iamUser, isNew);
         }
 
         var clocks = await MachineClocks.ReadAsync(MachineList.Find(layout), cancel);
@@ -106,7 +107,6 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         var key = UniqueId.AccessKey(now);
 
         // An IAM user that an admin has deleted stays deleted.
-        var isNew = overlap is null;
         var hasKey = _list.HasKms && (isNew || iamUser is not null);
         var bundle = await Bundle.OfAsync(layout, cluster, cancel) with
         {

@@ -22,7 +22,6 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
     /// <summary>Refuses a wrong name before admins approve it. The HSM checks names only afterwards.</summary>
     public async Task CheckTargetAsync(ApprovedChange change, CancellationToken cancel)
     {
-        ArgumentNullException.ThrowIfNull(change);
         if (change.Operation == ApprovedOperation.WithdrawKmsServer)
         {
             var servers = await client.ListKmsServersAsync(cancel);
@@ -42,7 +41,6 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
     /// <summary>Writes or replaces the token file that the admins sign to approve only this change.</summary>
     public async Task RequestAsync(string file, ApprovedChange change, CancellationToken cancel)
     {
-        ArgumentNullException.ThrowIfNull(change);
         ReadOnlyMemory<byte> approvalData;
         try
         {

@@ -12,7 +12,6 @@ public sealed class EarlierHsms(ClusterControl clusters, DeployedCluster cluster
     /// <remarks>All HSMs count, because the repeated command can log in at any of them.</remarks>
     public async Task<ApprovedChange> AdaptAsync(ApprovedChange change, CancellationToken cancel)
     {
-        ArgumentNullException.ThrowIfNull(change);
         if (change.Key.IsEmpty)
         {
             return change;

@@ -13,7 +13,7 @@ public static class TrustedKeys
         return keys switch
         {
             [var only] => only,
-            [] => throw new RefusalException($"No secret or public key has this label.", "`cloudhsm-cli key list` shows the keys."),
+            [] => throw new RefusalException("No secret or public key has this label.", "`cloudhsm-cli key list` shows the keys."),
             _ => throw new RefusalException(
                 $"{keys.Length} keys have this label: {string.Join(", ", keys.Take(10).Select(ClusterKeyList.Reference))}",
                 "Give the key's reference. `cloudhsm-cli key list --verbose` shows the owners."

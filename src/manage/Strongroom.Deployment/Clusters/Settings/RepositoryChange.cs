@@ -24,7 +24,6 @@ public sealed class RepositoryChange(Layout layout)
     /// <exception cref="RefusalException">The repository can't be used, the file does not contain a region key, or backups were not copied.</exception>
     public async Task RunAsync(string region, RegionRecord record, string keyFile, CancellationToken cancel)
     {
-        ArgumentNullException.ThrowIfNull(record);
         RefuseDuringMove();
         var file = new RegionKeyFile(keyFile);
         var isNew = !file.Exists;

@@ -37,7 +37,6 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     /// <param name="write">Writes the value into this machine's file. It is not called if the commit fails.</param>
     public void Set(SharedSetting setting, JsonNode? value, Action write)
     {
-        ArgumentNullException.ThrowIfNull(write);
         var merge = setting is RepositorySetting ? OfClusters(_ => true).FirstOrDefault() : OfKms;
         if (merge is not null)
         {
@@ -144,15 +143,8 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
             .Where(cluster => includes(cluster.Records.Cluster))
             .Select(cluster => OfCluster(cluster.Records, cluster.IsMain));
 
-    private SettingMerge OfCluster(ClusterRecords cluster, bool isMain)
-    {
-        return new(layout, cluster, SettingsIn) { IsComplete = isMain };
-
-        IEnumerable<SharedSetting> SettingsIn(RecordSet records)
-        {
-            return cluster.HsmSettings.Concat(isMain ? ListMainSettings(records) : []);
-        }
-    }
+    private SettingMerge OfCluster(ClusterRecords cluster, bool isMain) =>
+        new(layout, cluster, records => cluster.HsmSettings.Concat(isMain ? ListMainSettings(records) : [])) { IsComplete = isMain };
 
     private SharedSetting[] ListMainSettings(RecordSet records)
     {

@@ -21,7 +21,6 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
     /// <summary>Adds a machine, or changes the machine with the same address. The machine must answer first.</summary>
     public async Task AddAsync(PoolHost host, CancellationToken cancel)
     {
-        ArgumentNullException.ThrowIfNull(host);
         RequireUnattended(host);
         await host.RunAsync("strongroom --version", input: "", cancel);
         _file.Change(record => record with { Hosts = [.. record.Hosts.Where(listed => listed.Address != host.Address), host] });

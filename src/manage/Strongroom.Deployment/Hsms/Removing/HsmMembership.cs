@@ -77,7 +77,6 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     /// <exception cref="HsmRefusedException">The HSM stays in the cluster, for example because no other HSM would have the cluster's keys.</exception>
     public async Task<ReadOnlyMemory<byte>> LeaveAsync(HsmRecord hsm, CancellationToken cancel)
     {
-        ArgumentNullException.ThrowIfNull(hsm);
         var receipt = await EraseAsync(hsm, cancel)
             ?? throw new RefusalException($"{hsm.Hsm} does not serve, so nobody can prove that its keys are destroyed.");
         await new EndedAuditLogs(layout).TrySendErasedAsync(hsm, cancel);

@@ -76,18 +76,14 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
     {
         var trusted = list.Files.ReadTrusted();
         var program = MemberProgram.Of(list.Files, list.Member, isNew: false);
-        using (var process = program.Find())
-        {
-            await (process is null ? Task.CompletedTask : SupervisedProcess.EndAsync(program, process, time, NullLogger.Instance).WaitAsync(cancel));
-        }
+        await new LeftProcesses(layout, time).StopAsync(program).WaitAsync(cancel);
 
         // The certificates count as loaded already, because the next start reads them, whenever that is.
         list.Files.NoteLoaded(trusted);
         await AwaitLeaderAsync(etcd, list.EtcdAddress, list.Files.Log, isHopeless: () => false, cancel);
     }
 
-    private void SetPeers(string? peers) =>
-        DeploymentFile.Change(layout, list.Cluster, cluster => cluster with { Member = cluster.Member! with { Peers = peers } });
+    private void SetPeers(string? peers) => list.ChangeMember(member => member with { Peers = peers });
 
     private async Task AwaitLeaderAsync(IEtcdAdministrator etcd, string address, string log, Func<bool> isHopeless, CancellationToken cancel)
     {

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Machines.Etcd;
@@ -29,11 +28,7 @@ internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider
         using var heldLock = await Task.Run(() => ExportFolders.Lock(list.Files), cancel);
         var (clients, peers) = ChoosePorts();
         var program = MemberProgram.Reader(list.Files, _data, clients, peers);
-        using (var leftProcess = program.Find())
-        {
-            await (leftProcess is null ? Task.CompletedTask : SupervisedProcess.EndAsync(program, leftProcess, time, NullLogger.Instance));
-        }
-
+        await new LeftProcesses(layout, time).StopAsync(program);
         ExportFolders.Delete(_data);
         ExportFolders.Delete(folder);
         list.Data.RequireRoomForCopy(database);

@@ -30,7 +30,7 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
         async Task RemoveAsync()
         {
             var view = await MemberView.ReadAsync(etcd, machines, cancel);
-            await view.RemoveAsync(etcd, machines.Single(IsOwn), machines, cancel);
+            await view.RemoveAsync(etcd, machines.Single(List.IsOwn), machines, cancel);
         }
     }
 
@@ -51,11 +51,11 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
         await StopAsync(cancel);
         Install();
         List.Files.NoteLoaded(List.Files.ReadTrusted());
-        ChangeMember(member => member with { Peers = OwnMember.PeersOf(member) });
+        List.ChangeMember(member => member with { Peers = OwnMember.PeersOf(member) });
         await _supervisor.ReloadAsync(cancel);
 
         using var etcd = MemberView.Connect(List.Files);
-        var own = List.Known.Single(IsOwn);
+        var own = List.Known.Single(List.IsOwn);
         await RepeatAsync(
             async () => await etcd.MoveAsync(own.EtcdAddress, (await etcd.ListAsync(own.EtcdAddress, cancel)).Single().Id, own.PeerUrl, cancel),
             cancel
@@ -66,23 +66,20 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
         }
     }
 
-    private bool IsOwn(Machine machine) => machine.Name == List.Member.Name;
-
     private Task StopAsync(CancellationToken cancel)
     {
-        ChangeMember(member => member with { Peers = null });
+        List.ChangeMember(member => member with { Peers = null });
         return _supervisor.DropAsync([MemberProgram.Name], cancel);
     }
 
     private void Install()
     {
         next.Install();
-        List.Keep([.. List.Known.Select(machine => IsOwn(machine) ? machine with { Address = address.ToString(), Certificate = next.Certificate } : machine)]);
-        ChangeMember(member => member with { Address = address.ToString() });
+        List.Keep([
+            .. List.Known.Select(machine => List.IsOwn(machine) ? machine with { Address = address.ToString(), Certificate = next.Certificate } : machine),
+        ]);
+        List.ChangeMember(member => member with { Address = address.ToString() });
     }
-
-    private void ChangeMember(Func<ManagedMember, ManagedMember> change) =>
-        DeploymentFile.Change(layout, List.Cluster, cluster => cluster with { Member = change(cluster.Member!) });
 
     // etcd refuses changes of its members for some seconds after one has started.
     private async Task RepeatAsync(Func<Task> change, CancellationToken cancel)

@@ -276,7 +276,7 @@ public sealed class MachineRecovery(
         var former = Machines.ReadFormer();
 
         // A finished removal has printed these steps already.
-        foreach (var stolen in former.Where(machine => machine is { IsStolen: true, Store: not "removed" }))
+        foreach (var stolen in former.Where(machine => machine is { IsStolen: true, Store: not Machine.RemovedStore }))
         {
             progress.Warning(
                 $"{stolen.Name} is marked as stolen. Follow these steps after the recovery. {MachineRemoval.EndLoginsStep} {MachineRemoval.TheftSteps}"
@@ -290,7 +290,7 @@ public sealed class MachineRecovery(
     {
         Machines.Files.DeleteData(except: Machines.Member.Store);
         new ForkSides(layout, Machines, time).Forget();
-        DeploymentFile.Change(layout, Machines.Cluster, entry => entry with { Member = entry.Member! with { IsRecovering = false } });
+        Machines.ChangeMember(member => member with { IsRecovering = false });
     }
 
     // For a run that resumes after the acceptance. StoreAcceptance then only waits until the HSM and the KMS serve.

@@ -411,7 +411,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     {
         foreach (var machine in _leaving)
         {
-            _list.Keep(_list.Change(machine, listed => listed with { Store = "removed", Hsms = [], KmsServer = null }));
+            _list.Keep(_list.Change(machine, listed => listed with { Store = Machine.RemovedStore, Hsms = [], KmsServer = null }));
         }
     }
 }

@@ -117,8 +117,7 @@ public static class ReceiverJob
     }
 
     private static bool HasReceiver(RecordSet records, JsonNode receiver) =>
-        JsonNode.Parse(records.Find(SharedValue.Kind, Setting)?.Json ?? "{}")!["forward"] is JsonArray receivers
-        && receivers.Any(stored => JsonNode.DeepEquals(stored, receiver));
+        ReceiverChanges.ReceiversIn(records.Find(SharedValue.Kind, Setting)?.Json).Any(stored => JsonNode.DeepEquals(stored, receiver));
 
     private static SharedValue WithReceiver(SharedValue? stored, JsonNode receiver)
     {

@@ -23,7 +23,8 @@ internal sealed class LeftProcesses(Layout layout, TimeProvider time)
 
     private async Task<bool> StopAsync(IEnumerable<ChildProgram> programs) => (await Task.WhenAll(programs.Select(StopAsync))).Any(stopped => stopped);
 
-    private async Task<bool> StopAsync(ChildProgram program)
+    /// <summary>Ends the program's process, whoever has started it. False if none ran.</summary>
+    public async Task<bool> StopAsync(ChildProgram program)
     {
         using var process = program.Find();
         if (process is null)

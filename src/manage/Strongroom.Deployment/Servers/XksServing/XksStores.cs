@@ -137,7 +137,9 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
         Records.Change(all => StoresAt(all, path) is [_, ..] stores ? change(all, stores) : throw new RefusalException($"There is no key store at {path}."));
     }
 
-    private XksRecord RequireProxy() => XksSetup.FileOf(layout).Read() ?? throw NotServed();
+    private XksRecord RequireProxy() =>
+        XksSetup.FileOf(layout).Read()
+        ?? throw new RefusalException($"{layout.Root} serves no external key stores yet.", OwnCommand.In(layout, "xks enable --help"));
 
     private XksCredential NewCredential() =>
         new(
@@ -145,8 +147,6 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
             RandomNumberGenerator.GetString("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789", 43),
             time.GetUtcNow()
         );
-
-    private RefusalException NotServed() => new($"{layout.Root} serves no external key stores yet.", OwnCommand.In(layout, "xks enable --help"));
 
     [GeneratedRegex(@"\A[a-zA-Z0-9_.-]{1,128}\z")]
     private static partial Regex LabelPattern();

@@ -49,7 +49,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     }
 
     /// <summary>Creates the certificates, and adds the cluster with the members to strongroom.json. The supervisor starts the members.</summary>
-    public static DeployedCluster Create(Layout layout, DeployedCluster cluster, TimeProvider? time = null)
+    public static DeployedCluster Create(Layout layout, DeployedCluster cluster)
     {
         RequireInstalled();
         layout.Create();
@@ -64,7 +64,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
 
         var files = new OwnEtcdFiles(layout, cluster.Id);
         files.CreateFolder();
-        files.CreateCertificates(members, (time ?? TimeProvider.System).GetUtcNow());
+        files.CreateCertificates(members, TimeProvider.System.GetUtcNow());
         var withEtcd = cluster with { Etcd = [.. members] };
         DeploymentFile.Change(layout, deployment => deployment with { Clusters = [.. deployment.Clusters, withEtcd] });
         return withEtcd;

@@ -14,8 +14,6 @@ public sealed class ActivitySearch(string account, string firstAccount)
 {
     private static readonly string[] Reads = ["Describe", "Get", "List", "KmipDiscover", "KmipGetAttribute", "KmipLocate", "KmipQuery"];
 
-    private string[]? _requiredTexts;
-
     /// <summary>An ARN, a name of <see cref="TrueCaller"/>, an access key's id, or a part of an ARN.</summary>
     public string User { get; init; } = "";
 
@@ -45,7 +43,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
 
     // Most other lines are rejected by their text, without being parsed. This works only for texts that JSON does not escape.
     private string[] RequiredTexts =>
-        _requiredTexts ??= [
+        field ??= [
             .. new[] { User.Split(':')[^1], KeysOfAlias.Count == 0 ? Target.Split(':', '/')[^1] : "", Operation, Request }.Where(text =>
                 text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '/')
             ),

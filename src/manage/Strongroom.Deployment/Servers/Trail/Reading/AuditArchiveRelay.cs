@@ -80,17 +80,11 @@ public static class AuditArchiveRelay
         }
 
         await RelayLock.WaitAsync(cancel);
-        try
-        {
-            using var content = new MemoryStream();
-            await copy.CopyAsync(content, (long)range.Offset + range.Length, cancel);
-            var start = (int)Math.Min(range.Offset, content.Length);
-            return content.GetBuffer().AsSpan(start, (int)Math.Min(range.Length, content.Length - start)).ToArray();
-        }
-        finally
-        {
-            RelayLock.Release();
-        }
+        using var entered = new EnteredSemaphore(RelayLock);
+        using var content = new MemoryStream();
+        await copy.CopyAsync(content, (long)range.Offset + range.Length, cancel);
+        var start = (int)Math.Min(range.Offset, content.Length);
+        return content.GetBuffer().AsSpan(start, (int)Math.Min(range.Length, content.Length - start)).ToArray();
     }
 
     private static async Task CopyAsync(IControlPlane control, string cluster, AuditCopy copy, Stream to, long neededBytes, CancellationToken cancel)
