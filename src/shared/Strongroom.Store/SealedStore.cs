@@ -147,21 +147,6 @@ public sealed class SealedStore : IAsyncDisposable
     /// <exception cref="StoreException">The store can't be read now, or has stopped.</exception>
     public Task LookAsync() => Committer.LookAsync();
 
-    /// <summary>Applies the commits up to a position. Returns false if one read does not reach it in time.</summary>
-    public async ValueTask<bool> CatchUpAsync(HeadPosition position, TimeSpan within, CancellationToken cancel)
-    {
-        if (Position >= position)
-        {
-            return true;
-        }
-        try
-        {
-            await LookAsync().WaitAsync(within, cancel);
-        }
-        catch (TimeoutException) { }
-        return Position >= position;
-    }
-
     /// <summary>
     /// Reads records below a prefix before the store is opened, if this HSM has their keys. Each record is authentic, but only opening the
     /// store shows whether it is the newest version.

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Heads;
-using Strongroom.Store.Memory;
 
 namespace Strongroom.Store.Tests.Commits;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Strongroom.Store.Commits;
-using Strongroom.Store.Memory;
 
 namespace Strongroom.Store.Tests.Commits;
 

@@ -1,6 +1,4 @@
-using Strongroom.Store.Memory;
-
-namespace Strongroom.Store.Tests.Memory;
+namespace Strongroom.Store.Tests;
 
 public sealed class MemoryStoreTests : StoreContract
 {

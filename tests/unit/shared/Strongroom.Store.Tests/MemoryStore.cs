@@ -1,7 +1,7 @@
-namespace Strongroom.Store.Memory;
+namespace Strongroom.Store.Tests;
 
-/// <summary>A store in memory, for tests. Nothing is durable. It keeps the whole history until it is compacted.</summary>
-public sealed class MemoryStore : IStore
+/// <summary>A store in memory. Nothing is durable. It keeps the whole history until it is compacted.</summary>
+internal sealed class MemoryStore : IStore
 {
     private readonly Lock _lock = new();
     private readonly SemaphoreSlim _writeLock = new(1);
