@@ -10,7 +10,6 @@ public static class MetricsText
     /// <param name="help">Returns the explanation of a metric by its name.</param>
     public static string Render(IEnumerable<Counter> counters, IEnumerable<Histogram> histograms, Func<string, string> help)
     {
-        ArgumentNullException.ThrowIfNull(help);
         var text = new StringBuilder();
         foreach (var family in counters.GroupBy(c => c.Name.Split('{')[0]))
         {

@@ -63,6 +63,10 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     /// <summary>Sends a request that must not be executed twice.</summary>
     /// <returns>Null if the request was sent but no answer arrived.</returns>
     /// <exception cref="StoreAwayException">No member could be reached. Nothing was sent.</exception>
+    public Task<TxnResponse?> WriteAsync(TxnRequest request, CancellationToken cancel) =>
+        WriteAsync((records, options) => records.TxnAsync(request, options), cancel);
+
+    /// <inheritdoc cref="WriteAsync(TxnRequest, CancellationToken)"/>
     public async Task<T?> WriteAsync<T>(Call<T> call, CancellationToken cancel)
         where T : class, IAnswer
     {
@@ -92,7 +96,11 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     public IReadOnlyList<StoreMember> States => _list?.States ?? [];
 
     /// <summary>Begins to follow etcd's own list of members, so that the store still finds etcd after members were replaced.</summary>
-    public void Follow() => _list = new(_ring, LastSeen, location, clock, file);
+    public void Follow()
+    {
+        _list = new(_ring, LastSeen, location, file);
+        _list.Start(clock);
+    }
 
     public void Dispose()
     {

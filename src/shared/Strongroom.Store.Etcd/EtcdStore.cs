@@ -58,7 +58,7 @@ internal sealed class EtcdStore : IStore
     public static async Task CreateAsync(EtcdLocation location, EtcdStoreOptions options, CancellationToken cancel)
     {
         await using var store = new EtcdStore(location, options);
-        var created = await store.Etcd.WriteAsync((records, call) => records.TxnAsync(Transactions.Create(store.Keys), call), cancel)
+        var created = await store.Etcd.WriteAsync(Transactions.Create(store.Keys), cancel)
             ?? throw new StoreAwayException(
                 $"{location}: etcd gave no answer, so the store may have been made or not. Try again; if it then exists already, it is this one."
             );

@@ -1,6 +1,5 @@
 namespace Strongroom.Store.Etcd;
 
-/// <summary>Settings of a store in etcd.</summary>
 internal sealed record EtcdStoreOptions
 {
     /// <summary>

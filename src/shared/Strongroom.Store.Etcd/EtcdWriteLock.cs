@@ -24,7 +24,7 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
         }
         _queued = true;
         OthersWrote = true;
-        if (await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.Queue(store.Keys, _place), options), cancel) is { } queued)
+        if (await store.Etcd.WriteAsync(Transactions.Queue(store.Keys, _place), cancel) is { } queued)
         {
             await store.Queue.WaitAsync(_place, queue: queued.Responses[1].ResponseRange, cancel);
         }
@@ -36,7 +36,7 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
         if (!_queued)
         {
             var request = Transactions.CommitOrQueue(store.Keys, transaction, _place);
-            var firstTry = await store.Etcd.WriteAsync((records, options) => records.TxnAsync(request, options), cancel);
+            var firstTry = await store.Etcd.WriteAsync(request, cancel);
             if (firstTry is { Succeeded: true })
             {
                 return NoteCommitted(firstTry);
@@ -55,7 +55,7 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
                 return CommitOutcome.Conflict;
             }
         }
-        var answer = await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.Commit(store.Keys, transaction, _place), options), cancel);
+        var answer = await store.Etcd.WriteAsync(Transactions.Commit(store.Keys, transaction, _place), cancel);
         if (answer is { Succeeded: true })
         {
             _queued = false;

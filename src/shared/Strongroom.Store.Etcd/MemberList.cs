@@ -8,36 +8,24 @@ namespace Strongroom.Store.Etcd;
 /// not reach etcd after all of them were replaced.
 /// Also checks for administrators whether each member answers.
 /// </summary>
-internal sealed class MemberList : IDisposable
+internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocation location, string? file) : IDisposable
 {
     private const string Https = "https://";
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Noise = TimeSpan.FromMilliseconds(10);
 
-    private readonly MemberRing _ring;
-    private readonly LastSeen _lastSeen;
-    private readonly EtcdLocation _location;
-    private readonly EtcdKeys _keys;
-    private readonly string? _file;
+    private readonly EtcdKeys _keys = new(location.Name);
     private readonly CancellationTokenSource _stop = new();
 
     // Only the loop uses this field and the next one.
     private IReadOnlyList<Member> _listed = [];
     private bool _isSaved;
 
-    public MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocation location, TimeProvider clock, string? file)
-    {
-        _ring = ring;
-        _lastSeen = lastSeen;
-        _location = location;
-        _keys = new(location.Name);
-        _file = file;
-        _ = Task.Run(() => Background.RepeatAsync(Interval, clock, CheckAsync, _stop.Token));
-    }
-
     /// <summary>The state of each member at the last check.</summary>
     public IReadOnlyList<StoreMember> States { get; private set; } = [];
+
+    public void Start(TimeProvider clock) => _ = Task.Run(() => Background.RepeatAsync(Interval, clock, CheckAsync, _stop.Token));
 
     /// <summary>Stops the loop. Does not wait for it, because it may be waiting for an answer.</summary>
     public void Dispose() => _stop.Cancel();
@@ -52,8 +40,8 @@ internal sealed class MemberList : IDisposable
     // Goes back to this machine's member (the first address), so requests don't stay with a distant or slow one.
     private async Task ReturnToOwnMemberAsync(CancellationToken stop)
     {
-        var own = _ring.All[0];
-        var inUse = _ring.First;
+        var own = ring.All[0];
+        var inUse = ring.First;
         if (own == inUse || await TimeAsync(own) is not { } ownTime)
         {
             return;
@@ -62,7 +50,7 @@ internal sealed class MemberList : IDisposable
         var isOwnSlower = ownTime > (2 * await TimeAsync(inUse)) + Noise; // False if the other member does not answer.
         if (!isOwnSlower)
         {
-            _ring.Choose(own);
+            ring.Choose(own);
         }
 
         async Task<TimeSpan?> TimeAsync(MemberConnection member)
@@ -70,18 +58,18 @@ internal sealed class MemberList : IDisposable
             var began = TimeProvider.System.GetTimestamp();
             RangeResponse? answer = null;
             await AskAsync(member, async options => answer = await member.Records.RangeAsync(new() { Key = _keys.Newest }, options).ResponseAsync, stop);
-            return answer is not null && _lastSeen.IsSameEtcd(answer.Header) ? TimeProvider.System.GetElapsedTime(began) : null;
+            return answer is not null && lastSeen.IsSameEtcd(answer.Header) ? TimeProvider.System.GetElapsedTime(began) : null;
         }
     }
 
     // If etcd's own access control refuses to show the list, the members from the configuration stay in use.
     private async Task RefreshListAsync(CancellationToken stop)
     {
-        foreach (var member in _ring.All.Prepend(_ring.First))
+        foreach (var member in ring.All.Prepend(ring.First))
         {
             MemberListResponse? answer = null;
             await AskAsync(member, async options => answer = await member.Cluster.MemberListAsync(new() { Linearizable = true }, options).ResponseAsync, stop);
-            if (answer is not null && _lastSeen.IsSameEtcd(answer.Header))
+            if (answer is not null && lastSeen.IsSameEtcd(answer.Header))
             {
                 _listed = answer.Members;
                 UpdateRing([.. _listed.Where(listed => !listed.IsLearner).Select(AddressOf).OfType<string>()]);
@@ -92,18 +80,18 @@ internal sealed class MemberList : IDisposable
 
     private void UpdateRing(string[] listed)
     {
-        var changed = _ring.Addresses.Follow(listed);
-        if (listed.Length == 0 || (_isSaved && changed.Listed.SequenceEqual(_ring.Addresses.Listed)))
+        var changed = ring.Addresses.Follow(listed);
+        if (listed.Length == 0 || (_isSaved && changed.Listed.SequenceEqual(ring.Addresses.Listed)))
         {
             return;
         }
 
-        _ring.Change(changed);
+        ring.Change(changed);
         try
         {
-            if (_file is not null)
+            if (file is not null)
             {
-                changed.Write(_file);
+                changed.Write(file);
             }
 
             _isSaved = true;
@@ -125,12 +113,12 @@ internal sealed class MemberList : IDisposable
 
         if (listed.IsLearner)
         {
-            using var learner = new MemberConnection(address, _location);
+            using var learner = new MemberConnection(address, location);
             var trouble = await AskAsync(learner, options => learner.Maintenance.StatusAsync(new(), options).ResponseAsync, stop);
             return new(name + StoreMember.LearnerEnding, address, trouble);
         }
 
-        var member = _ring.All.First(connection => connection.Address == address);
+        var member = ring.All.First(connection => connection.Address == address);
         return new(name, address, await AskAsync(member, options => member.Records.RangeAsync(new() { Key = _keys.Newest }, options).ResponseAsync, stop));
     }
 
@@ -146,7 +134,7 @@ internal sealed class MemberList : IDisposable
         }
         catch (RpcException failed)
         {
-            return EtcdErrors.Explain(failed, _location).Why;
+            return EtcdErrors.Explain(failed, location).Why;
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
@@ -160,9 +148,9 @@ internal sealed class MemberList : IDisposable
         var usable = member
             .ClientUrls.Where(url => url.StartsWith(Https, StringComparison.Ordinal))
             .Select(url => url[Https.Length..].TrimEnd('/'))
-            .Where(address => EtcdLocation.IsAddress(address) && (!IsLoopback(address) || _location.Members.Any(IsLoopback)))
+            .Where(address => EtcdLocation.IsAddress(address) && (!IsLoopback(address) || location.Members.Any(IsLoopback)))
             .ToArray();
-        return Array.Find(usable, address => _ring.Addresses.Current.Contains(address)) ?? usable.FirstOrDefault();
+        return Array.Find(usable, address => ring.Addresses.Current.Contains(address)) ?? usable.FirstOrDefault();
     }
 
     private static bool IsLoopback(string address) => new Uri(Https + address).IsLoopback;

@@ -63,7 +63,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
         using var deadline = new CancellationTokenSource(MaxLockTime);
         try
         {
-            await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.GiveUp(place), options), deadline.Token);
+            await store.Etcd.WriteAsync(Transactions.GiveUp(place), deadline.Token);
         }
         catch (OperationCanceledException)
         {

@@ -1,6 +1,5 @@
 namespace Strongroom.Store;
 
-/// <summary>The result of a transaction.</summary>
 public enum CommitStatus
 {
     /// <summary>The transaction is durable: fsynced, or committed by etcd's quorum.</summary>

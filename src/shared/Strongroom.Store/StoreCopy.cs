@@ -12,8 +12,6 @@ public static class StoreCopy
     /// <exception cref="StoreException">The revision was compacted during the copy. Start again.</exception>
     public static async Task ReadAsync(IStore store, Func<IReadOnlyList<StoredRecord>, Task> take, CancellationToken cancel)
     {
-        ArgumentNullException.ThrowIfNull(store);
-        ArgumentNullException.ThrowIfNull(take);
         var page = await store.ReadAsync(new("", Limit: RecordsAtOnce), cancel);
         var at = page.At;
         while (true)
@@ -62,8 +60,6 @@ public static class StoreCopy
     /// <exception cref="StoreException">The store has records already, or did not answer.</exception>
     public static async Task WriteAsync(IStore store, IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages, CancellationToken cancel)
     {
-        ArgumentNullException.ThrowIfNull(store);
-        ArgumentNullException.ThrowIfNull(pages);
         var lastRevision = Revision.None;
         await foreach (var page in pages.WithCancellation(cancel))
         {
@@ -112,8 +108,6 @@ public static class StoreCopy
         CancellationToken cancel
     )
     {
-        ArgumentNullException.ThrowIfNull(pages);
-        ArgumentNullException.ThrowIfNull(check);
         using var vault = new RecordVault(keys);
         var sum = default(ContentSum);
         var records = 0UL;

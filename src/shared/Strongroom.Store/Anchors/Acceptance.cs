@@ -61,8 +61,8 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
                 throw new FormatException("an acceptance of a form that is not known to this program");
             }
 
-            var anchor = ReadHead(reader);
-            var head = ReadHead(reader);
+            var anchor = HeadId.Read(reader);
+            var head = HeadId.Read(reader);
             return Of(anchor, head) with { Damaged = format == FormatWithDamage ? reader.ReadTextString() : "" };
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
@@ -84,8 +84,8 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
         var cbor = new CborWriter(CborConformanceMode.Canonical);
         cbor.WriteStartArray(Damaged.Length == 0 ? 7 : 8);
         cbor.WriteUInt64(Damaged.Length == 0 ? Format : FormatWithDamage);
-        Write(cbor, Anchor, AnchorHash);
-        Write(cbor, Head, HeadHash);
+        new HeadId(Anchor, AnchorHash).Write(cbor);
+        new HeadId(Head, HeadHash).Write(cbor);
         if (Damaged.Length > 0)
         {
             cbor.WriteTextString(Damaged);
@@ -96,15 +96,4 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     }
 
     private static string Hex(HeadHash hash) => $"{hash.Left:x32}{hash.Right:x32}";
-
-    private static HeadId ReadHead(CborReader reader) => new(new(reader.ReadUInt64(), reader.ReadUInt64()), HeadHash.Read(reader.ReadByteString()));
-
-    private static void Write(CborWriter cbor, HeadPosition position, HeadHash hash)
-    {
-        Span<byte> bytes = stackalloc byte[HeadHash.Length];
-        hash.Write(bytes);
-        cbor.WriteUInt64(position.Epoch);
-        cbor.WriteUInt64(position.Sequence);
-        cbor.WriteByteString(bytes);
-    }
 }

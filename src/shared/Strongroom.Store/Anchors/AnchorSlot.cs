@@ -42,7 +42,7 @@ internal readonly record struct AnchorSlot(ulong Count, HeadId Head)
                 throw new FormatException($"the anchor of another HSM, {owner}");
             }
             var count = reader.ReadUInt64();
-            var head = new HeadId(new(reader.ReadUInt64(), reader.ReadUInt64()), HeadHash.Read(reader.ReadByteString()));
+            var head = HeadId.Read(reader);
             return new(count, head with { Term = HeadId.ReadTerm(opened.Content.AsSpan(^reader.BytesRemaining)) });
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
@@ -53,16 +53,12 @@ internal readonly record struct AnchorSlot(ulong Count, HeadId Head)
 
     public byte[] Write(int index, Sealer sealer, StoreHsmId hsm)
     {
-        Span<byte> hash = stackalloc byte[HeadHash.Length];
-        Head.Hash.Write(hash);
         var cbor = new CborWriter(CborConformanceMode.Canonical);
         cbor.WriteStartArray(6);
         cbor.WriteUInt64(Format);
         cbor.WriteTextString(hsm.Value);
         cbor.WriteUInt64(Count);
-        cbor.WriteUInt64(Position.Epoch);
-        cbor.WriteUInt64(Position.Sequence);
-        cbor.WriteByteString(hash);
+        Head.Write(cbor);
         cbor.WriteEndArray();
         var sealedSlot = sealer.Seal(Name(index), Count, Head.AppendTermTo(cbor.Encode()));
         if (sealedSlot.Length > SectorLength - 2)

@@ -1,6 +1,5 @@
 namespace Strongroom.Store.Commits;
 
-/// <summary>The result of a change.</summary>
 public enum ChangeStatus
 {
     /// <summary>Durable, and recorded in the anchor.</summary>

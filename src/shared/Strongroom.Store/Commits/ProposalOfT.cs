@@ -5,16 +5,10 @@ namespace Strongroom.Store.Commits;
 /// durable. Or it has no records, and a value to return at once.
 /// </summary>
 /// <typeparam name="T">The type of the value, for success and refusal.</typeparam>
-public sealed class Proposal<T>
+public sealed class Proposal<T>(T value, IReadOnlyList<Change> changes)
 {
-    internal Proposal(T value, IReadOnlyList<Change> changes)
-    {
-        Value = value;
-        Changes = changes;
-    }
-
-    public T Value { get; }
+    public T Value => value;
 
     /// <summary>Empty for a refusal.</summary>
-    public IReadOnlyList<Change> Changes { get; }
+    public IReadOnlyList<Change> Changes => changes;
 }

@@ -27,11 +27,7 @@ public readonly record struct ContentSum(ulong Low, ulong Middle, ulong High, ul
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[24..], Top);
     }
 
-    public static ContentSum operator +(ContentSum a, ContentSum b) => Add(a, b);
-
-    public static ContentSum operator -(ContentSum a, ContentSum b) => Subtract(a, b);
-
-    public static ContentSum Add(ContentSum left, ContentSum right)
+    public static ContentSum operator +(ContentSum left, ContentSum right)
     {
         var low = (UInt128)left.Low + right.Low;
         var middle = (UInt128)left.Middle + right.Middle + (ulong)(low >> 64);
@@ -40,6 +36,6 @@ public readonly record struct ContentSum(ulong Low, ulong Middle, ulong High, ul
     }
 
     /// <summary>Two's complement: a - b = a + ~b + 1.</summary>
-    public static ContentSum Subtract(ContentSum left, ContentSum right) =>
-        Add(Add(left, new(~right.Low, ~right.Middle, ~right.High, ~right.Top)), new(1, 0, 0, 0));
+    public static ContentSum operator -(ContentSum left, ContentSum right) =>
+        left + new ContentSum(~right.Low, ~right.Middle, ~right.High, ~right.Top) + new ContentSum(1, 0, 0, 0);
 }

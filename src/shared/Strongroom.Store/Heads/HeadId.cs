@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Formats.Cbor;
 using System.Globalization;
 
 namespace Strongroom.Store.Heads;
@@ -27,6 +28,19 @@ public readonly record struct HeadId(HeadPosition Position, HeadHash Hash, uint 
         }
 
         return null;
+    }
+
+    /// <summary>Reads the result of <see cref="Write"/>.</summary>
+    public static HeadId Read(CborReader reader) => new(new(reader.ReadUInt64(), reader.ReadUInt64()), HeadHash.Read(reader.ReadByteString()));
+
+    /// <summary>Writes epoch, sequence and hash as three elements of an array. The term is not among them.</summary>
+    public void Write(CborWriter writer)
+    {
+        Span<byte> hash = stackalloc byte[HeadHash.Length];
+        Hash.Write(hash);
+        writer.WriteUInt64(Position.Epoch);
+        writer.WriteUInt64(Position.Sequence);
+        writer.WriteByteString(hash);
     }
 
     /// <summary>Reads the bytes that <see cref="AppendTermTo"/> has added. Returns 0 if there are none.</summary>

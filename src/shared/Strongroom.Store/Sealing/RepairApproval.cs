@@ -14,7 +14,6 @@ public static class RepairApproval
     /// <param name="statement">what the admins have approved, in one line</param>
     public static byte[] Make(ClusterKeys keys, string statement)
     {
-        ArgumentNullException.ThrowIfNull(keys);
         using var key = keys.Derive("repair approval", keys.CurrentEpoch);
         var approval = new byte[HmacSha256.Size];
         HmacSha256.Compute(key.Span, Encoding.UTF8.GetBytes(statement), approval);

@@ -115,19 +115,24 @@ internal static class SqliteDatabase
         return connection;
     }
 
+    public static SqliteCommand Command(SqliteConnection connection, string sql)
+    {
+        var command = connection.CreateCommand();
+#pragma warning disable CA2100 // All SQL texts are in this folder and contain no external values.
+        command.CommandText = sql;
+#pragma warning restore CA2100
+        return command;
+    }
+
     public static long Number(SqliteConnection connection, string sql)
     {
-        using var command = connection.CreateCommand();
-        command.CommandText = sql;
+        using var command = Command(connection, sql);
         return Convert.ToInt64(command.ExecuteScalar(), CultureInfo.InvariantCulture);
     }
 
     public static void Execute(SqliteConnection connection, string sql)
     {
-        using var command = connection.CreateCommand();
-#pragma warning disable CA2100 // All SQL texts are in this folder and contain no external values.
-        command.CommandText = sql;
-#pragma warning restore CA2100
+        using var command = Command(connection, sql);
         command.ExecuteNonQuery();
     }
 

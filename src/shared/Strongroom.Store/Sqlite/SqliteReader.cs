@@ -181,10 +181,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
     // Binds the values to the $names of the SQL text, in the order in which the names appear.
     private SqliteCommand Command(string sql, params ReadOnlySpan<object> values)
     {
-        var command = _connection.CreateCommand();
-#pragma warning disable CA2100 // All SQL texts are in this file, and values are parameters.
-        command.CommandText = sql;
-#pragma warning restore CA2100
+        var command = SqliteDatabase.Command(_connection, sql);
         var nameStart = 0;
         foreach (var value in values)
         {

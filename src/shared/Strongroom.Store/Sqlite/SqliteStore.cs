@@ -138,11 +138,7 @@ public sealed class SqliteStore : IStore
     public async ValueTask CompactAsync(Revision upTo, CancellationToken cancel)
     {
         await using var writeLock = await TakeWriteLockAsync(cancel);
-        ((SqliteWriteLock)writeLock).Write(() =>
-        {
-            _writer.Compact(upTo);
-            return CommitOutcome.Conflict; // The result is not used.
-        });
+        ((SqliteWriteLock)writeLock).Write(() => _writer.Compact(upTo));
     }
 
     /// <summary>Closes under the write lock, as the last process checkpoints the WAL and deletes it.</summary>

@@ -1,6 +1,5 @@
 namespace Strongroom.Store.Sqlite;
 
-/// <summary>Settings of a SQLite store.</summary>
 public sealed record SqliteStoreOptions
 {
     /// <summary>

@@ -71,7 +71,7 @@ internal sealed class SqliteWriter : IDisposable
         }
     }
 
-    public void Compact(Revision upTo) =>
+    public CommitOutcome Compact(Revision upTo) =>
         InTransaction(() =>
         {
             var state = ReadState();
@@ -266,10 +266,7 @@ internal sealed class SqliteWriter : IDisposable
 
     private SqliteCommand Prepare(string sql, params ReadOnlySpan<string> parameters)
     {
-        var command = _connection.CreateCommand();
-#pragma warning disable CA2100 // All SQL texts are above.
-        command.CommandText = sql;
-#pragma warning restore CA2100
+        var command = SqliteDatabase.Command(_connection, sql);
         foreach (var name in parameters)
         {
             command.Parameters.Add(new SqliteParameter { ParameterName = name });
