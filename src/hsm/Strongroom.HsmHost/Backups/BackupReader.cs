@@ -94,8 +94,6 @@ internal sealed class BackupReader : IDisposable
             cancel.ThrowIfCancellationRequested();
             yield return ParseRecords(page);
         }
-
-        await Task.CompletedTask;
     }
 
     /// <summary>Returns the files in parts. The parts of a file follow each other.</summary>

@@ -37,7 +37,7 @@ internal static class AnchoredStore
     /// <summary>Creates the anchor of an HSM that joins a cluster.</summary>
     public static void RememberHead(StateDirectory state, RootKey root, StoreClusterId cluster, HeadPosition position, HeadHash hash)
     {
-        state.Remove(AnchorItem, StoreAcceptance.Item); // These may exist if joining was interrupted.
+        Forget(state); // Its files may exist if joining was interrupted.
         using var anchorKey = root.Derive(AnchorItem);
         Anchor.CreateAt(state.File(AnchorItem), anchorKey, cluster, new StoreHsmId(state.Hsm.Hsm), position, hash).Dispose();
     }
@@ -55,7 +55,7 @@ internal static class AnchoredStore
         CancellationToken cancel
     )
     {
-        state.Remove(AnchorItem, StoreAcceptance.Item); // These may exist if a restore was interrupted.
+        Forget(state); // Its files may exist if a restore was interrupted.
         await new StoreLocation(state).FillAsync(readPages, new RestoreClaim(state.Hsm.Hsm, state.File(RestoreClaim.Item)), cancel);
         using var anchorKey = root.Derive(AnchorItem);
         Anchor.CreateForBackup(state.File(AnchorItem), anchorKey, cluster, new StoreHsmId(state.Hsm.Hsm), epoch).Dispose();

@@ -106,17 +106,10 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
     }
 
     /// <summary>A connection that counts towards the limits. Dispose it when the connection has ended.</summary>
-    internal sealed class Place : IDisposable
+    internal sealed class Place(Admission admission) : IDisposable
     {
-        private readonly Admission _admission;
-
-        public Place(Admission admission)
-        {
-            _admission = admission;
-            Node = new(this);
-        }
-
-        public LinkedListNode<Place> Node { get; }
+        /// <summary>Use it only under the lock of the lists.</summary>
+        public LinkedListNode<Place> Node => field ??= new(this);
 
         public long AdmittedAt { get; } = Environment.TickCount64;
 
@@ -129,21 +122,21 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
         /// <summary>Stops counting the handshake, because it is complete.</summary>
         public void Opened(DataConnection connection)
         {
-            lock (_admission._gate)
+            lock (admission._gate)
             {
                 Connection = connection;
-                if (Node.List == _admission._handshakes)
+                if (Node.List == admission._handshakes)
                 {
-                    _admission.Move(this, _admission._open);
+                    admission.Move(this, admission._open);
                 }
             }
         }
 
         public void Dispose()
         {
-            lock (_admission._gate)
+            lock (admission._gate)
             {
-                _admission.Move(this, null);
+                admission.Move(this, null);
             }
         }
     }

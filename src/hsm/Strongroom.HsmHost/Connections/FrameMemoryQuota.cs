@@ -39,10 +39,7 @@ internal sealed class FrameMemoryQuota(ConnectionLimits limits)
         {
             lock (_lock)
             {
-                if (waiter.List is not null)
-                {
-                    _waiting.Remove(waiter);
-                }
+                waiter.List?.Remove(waiter); // Give may have removed it already.
             }
 
             throw;

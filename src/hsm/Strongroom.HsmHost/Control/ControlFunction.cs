@@ -4,42 +4,17 @@ using Strongroom.HsmHost.Lifecycle;
 namespace Strongroom.HsmHost.Control;
 
 /// <summary>A function of the control channel: reads a request, runs a life cycle step, writes the reply.</summary>
-internal abstract class ControlFunction
+internal sealed record ControlFunction(Function Function, ControlFunction.Server ServeAsync)
 {
-    public abstract Function Function { get; }
-
-    public abstract Task ServeAsync(HsmLifecycle hsm, FrameReader reader, FrameWriter writer, ulong id, IBufferWriter<byte> output, CancellationToken cancel);
+    public delegate Task Server(HsmLifecycle hsm, FrameReader reader, FrameWriter writer, ulong id, IBufferWriter<byte> output, CancellationToken cancel);
 
     public static ControlFunction Of<TRequest, TReply>(Func<HsmLifecycle, TRequest, CancellationToken, Task<Outcome<TReply>>> handler)
         where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : IWireFields<TReply> => new Typed<TRequest, TReply>(handler);
-
-    /// <summary>For a step that refuses only with an exception, and whose reply has no fields.</summary>
-    public static ControlFunction WithEmptyReply<TRequest, TReply>(Func<HsmLifecycle, TRequest, CancellationToken, Task> step)
-        where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : struct, IWireFields<TReply> =>
-        new Typed<TRequest, TReply>(
-            async (hsm, request, cancel) =>
-            {
-                await step(hsm, request, cancel);
-                return default(TReply);
-            }
-        );
-
-    private sealed class Typed<TRequest, TReply>(Func<HsmLifecycle, TRequest, CancellationToken, Task<Outcome<TReply>>> handler) : ControlFunction
-        where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        public override Function Function => TRequest.Function;
+        return new(TRequest.Function, ServeAsync);
 
-        public override async Task ServeAsync(
-            HsmLifecycle hsm,
-            FrameReader reader,
-            FrameWriter writer,
-            ulong id,
-            IBufferWriter<byte> output,
-            CancellationToken cancel
-        )
+        async Task ServeAsync(HsmLifecycle hsm, FrameReader reader, FrameWriter writer, ulong id, IBufferWriter<byte> output, CancellationToken cancel)
         {
             var outcome = await handler(hsm, reader.Fields<TRequest>(), cancel);
             if (outcome.IsOk)
@@ -53,4 +28,16 @@ internal abstract class ControlFunction
             }
         }
     }
+
+    /// <summary>For a step that refuses only with an exception, and whose reply has no fields.</summary>
+    public static ControlFunction WithEmptyReply<TRequest, TReply>(Func<HsmLifecycle, TRequest, CancellationToken, Task> step)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : struct, IWireFields<TReply> =>
+        Of<TRequest, TReply>(
+            async (hsm, request, cancel) =>
+            {
+                await step(hsm, request, cancel);
+                return default(TReply);
+            }
+        );
 }

@@ -64,7 +64,6 @@ public static partial class ClosedStart
     /// <summary>Returns why this environment can't come from the launcher, or null if it can.</summary>
     public static string? Refuse(IDictionary environment)
     {
-        ArgumentNullException.ThrowIfNull(environment);
         foreach (var name in environment.Keys.Cast<string>().Order(StringComparer.Ordinal))
         {
             if (!Allowed.TryGetValue(name, out var value) && !Tolerated.TryGetValue(name, out value))

@@ -10,18 +10,12 @@ namespace Strongroom.HsmHost.Identity;
 /// The key pair with which every HSM of a cluster proves to clients that it belongs to the cluster. It is on P-256, because a handshake
 /// then costs the HSM only a tenth of what it costs with RSA-2048, and every client with TLS 1.3 supports it.
 /// </summary>
-internal sealed class ClusterTlsKey : IDisposable
+internal sealed class ClusterTlsKey(EvpKey pair) : IDisposable
 {
     public const string Item = "cluster-tls-key.sealed";
 
-    private readonly EvpKey _key;
-    private readonly KeySignatures _signatures;
-
-    private ClusterTlsKey(EvpKey key)
-    {
-        _key = key;
-        _signatures = new KeySignatures(key);
-    }
+    private readonly EvpKey _key = pair;
+    private readonly KeySignatures _signatures = new(pair);
 
     public PublicKey PublicKey => _signatures.PublicKey;
 
@@ -49,11 +43,7 @@ internal sealed class ClusterTlsKey : IDisposable
     }
 
     /// <exception cref="StateException">The item is missing or was changed.</exception>
-    public static ClusterTlsKey Read(StateDirectory state, RootKey root)
-    {
-        using var encoded = state.ReadSealed(root, Item);
-        return new ClusterTlsKey(EvpKey.FromPkcs8(encoded.Span) ?? throw new StateException($"{state.File(Item)} holds no key"));
-    }
+    public static ClusterTlsKey Read(StateDirectory state, RootKey root) => new(state.ReadKeyPair(root, Item));
 
     /// <summary>Encrypts the private key under the cluster key, for the store.</summary>
     public byte[] Seal(ClusterKeys keys)

@@ -12,7 +12,7 @@ namespace Strongroom.HsmHost.Identity;
 /// In software, this proves that the ceremony was held with this state directory. It does not prove that hardware protects the key
 /// (docs/security/threat-model.md).
 /// </summary>
-internal sealed class HardwareIdentity : IDisposable
+internal sealed class HardwareIdentity(StateDirectory state, EvpKey key) : IDisposable
 {
     private const string KeyItem = "identity-key.sealed";
     private const string Description = "2.5.4.13"; // X.520
@@ -27,31 +27,22 @@ internal sealed class HardwareIdentity : IDisposable
     /// <summary>The file with the manufacturer's certificate. Public.</summary>
     public const string ManufacturerItem = "manufacturer-hardware.crt";
 
-    private readonly StateDirectory _state;
-    private readonly EvpKey _key;
-
-    private HardwareIdentity(StateDirectory state, EvpKey key)
-    {
-        _state = state;
-        _key = key;
-    }
-
     /// <summary>Signs the heads of the audit log.</summary>
-    public IdentitySigner AuditSigner => new(_key);
+    public IdentitySigner AuditSigner => new(key);
 
     /// <summary>The public key as SubjectPublicKeyInfo.</summary>
-    public byte[] PublicKey => _key.SubjectPublicKeyInfo();
+    public byte[] PublicKey => key.SubjectPublicKeyInfo();
 
     /// <summary>The request for the ceremony, in PEM.</summary>
-    public string Request => _state.ReadText(RequestItem);
+    public string Request => state.ReadText(RequestItem);
 
     /// <summary>The owner's certificate in PEM. Empty before the ceremony.</summary>
-    public string OwnerCertificate => _state.ReadText(OwnerItem);
+    public string OwnerCertificate => state.ReadText(OwnerItem);
 
     /// <summary>The manufacturer's certificate in PEM. Empty before the ceremony.</summary>
-    public string ManufacturerCertificate => _state.ReadText(ManufacturerItem);
+    public string ManufacturerCertificate => state.ReadText(ManufacturerItem);
 
-    public bool IsCertified => _state.Has(OwnerItem) && _state.Has(ManufacturerItem);
+    public bool IsCertified => state.Has(OwnerItem) && state.Has(ManufacturerItem);
 
     public void RequireCertified()
     {
@@ -131,8 +122,8 @@ internal sealed class HardwareIdentity : IDisposable
         var (owner, manufacturer) = Check(ownerPem, manufacturerPem, now);
 
         // The owner's certificate is written last, because commands repeat the ceremony only if it is missing.
-        _state.WriteText(ManufacturerItem, manufacturer);
-        _state.WriteText(OwnerItem, owner);
+        state.WriteText(ManufacturerItem, manufacturer);
+        state.WriteText(OwnerItem, owner);
     }
 
     /// <summary>Checks two certificates from the ceremony, and returns them in the form in which they are stored.</summary>
@@ -181,7 +172,7 @@ internal sealed class HardwareIdentity : IDisposable
     {
         using var owner = Pem.OneCertificate(ownerPem, OwnerItem);
         using var manufacturer = Pem.OneCertificate(manufacturerPem, ManufacturerItem);
-        var signatures = new KeySignatures(_key);
+        var signatures = new KeySignatures(key);
         var request = new CertificateRequest(subject, clusterKey, signatures.Hash);
         request.CertificateExtensions.Add(
             new X509BasicConstraintsExtension(certificateAuthority: false, hasPathLengthConstraint: false, pathLengthConstraint: 0, critical: true)
@@ -203,11 +194,11 @@ internal sealed class HardwareIdentity : IDisposable
         return request.Create(owner.SubjectName, signatures, start, end, serial);
     }
 
-    public void Dispose() => _key.Dispose();
+    public void Dispose() => key.Dispose();
 
     private void Check(X509Certificate2 certificate, string what, DateTimeOffset now)
     {
-        if (!certificate.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(_key.SubjectPublicKeyInfo()))
+        if (!certificate.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(key.SubjectPublicKeyInfo()))
         {
             throw new IdentityException($"{what} is for another key than this HSM's");
         }

@@ -21,7 +21,6 @@ internal sealed class KeySignatures(EvpKey key) : X509SignatureGenerator
 
     public override byte[] SignData(byte[] data, HashAlgorithmName hashAlgorithm)
     {
-        ArgumentNullException.ThrowIfNull(data);
         var algorithm = _isP384 ? DigestAlgorithm.Sha384 : DigestAlgorithm.Sha256;
         Span<byte> digest = stackalloc byte[algorithm.Size];
         Digest.Compute(algorithm, data, digest);

@@ -119,12 +119,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
     {
         try
         {
-            var events = new PendingEvents(state, running.Root!);
-            events.Add(AuditOperation.Login, [$"password check of an admin at {clock.GetUtcNow():u}, while the HSM did not serve"]);
-            if (running.Cluster is { } open)
-            {
-                await events.LogAsync(open.Module);
-            }
+            await running.RecordWhenOpenAsync(AuditOperation.Login, $"password check of an admin at {clock.GetUtcNow():u}, while the HSM did not serve");
         }
         finally
         {

@@ -69,13 +69,7 @@ internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustI
                 _ = running.Unsealed();
                 var copy = new CopyBackup(state, running.Root!, trust.Current, clock);
                 await copy.WriteAsync(request.Path, new StoreLocation(request.Store), new KmsSource(request.KmsStore, request.Files), cancel);
-                var events = new PendingEvents(state, running.Root!);
-                events.Add(AuditOperation.BackupBegin, ["one side of a fork"]);
-                if (running.Cluster is { } cluster)
-                {
-                    await events.LogAsync(cluster.Module);
-                }
-
+                await running.RecordWhenOpenAsync(AuditOperation.BackupBegin, "one side of a fork");
                 return new BackupCopyReply();
             },
             cancel

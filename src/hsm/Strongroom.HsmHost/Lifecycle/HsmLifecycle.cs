@@ -206,16 +206,10 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         var lost = new KnownMembers(_state, root).ReadLost();
         var guard = new ForkGuard(_state, cluster.Module, _steps.Fail);
         var recovery = new RecoveryNotice(cluster.Identity.Cluster.Value, cluster.Module, cluster.Anchor, guard);
-        var heads = new HeadComparison(
-            _state.Hsm.Hsm,
-            _running.Identity!,
-            cluster.Identity,
-            cluster.Module,
-            lost,
-            cancel => lost.Count > 0 ? recovery.PublishAsync(_state.Hsm.Hsm, _running.Identity!, cancel) : Task.CompletedTask,
+        var heads = new HeadComparison(_state.Hsm.Hsm, _running.Identity!, cluster.Identity, cluster.Module, lost, _clock, guard);
+        heads.Start(
+            announce: cancel => lost.Count > 0 ? recovery.PublishAsync(_state.Hsm.Hsm, _running.Identity!, cancel) : Task.CompletedTask,
             isShared: new StoreLocation(_state).Folder is null,
-            _clock,
-            guard,
             _logger
         );
         return new ServingHsm(

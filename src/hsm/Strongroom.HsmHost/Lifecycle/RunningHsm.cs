@@ -104,6 +104,17 @@ internal sealed class RunningHsm(
         }
     }
 
+    /// <summary>Writes an audit event. While the cluster is not open, the event is stored until it is.</summary>
+    public async Task RecordWhenOpenAsync(AuditOperation operation, string text)
+    {
+        var events = new PendingEvents(state, _root!);
+        events.Add(operation, [text]);
+        if (_cluster is { } cluster)
+        {
+            await events.LogAsync(cluster.Module);
+        }
+    }
+
     /// <summary>Opens the identity and the cluster, if any. Can be repeated after a store or disk problem.</summary>
     public async Task OpenAsync(RootKey root, CancellationToken cancel)
     {

@@ -11,7 +11,16 @@ namespace Strongroom.HsmHost.Membership;
 /// An HSM that has written to the store asks the other HSMs soon afterwards, but at most every ten seconds. With etcd, it also asks
 /// every 30 seconds, because the others may have recovered the cluster without it. An HSM whose store lacks a commit stops.
 /// </summary>
-internal sealed class HeadComparison : IAsyncDisposable
+/// <param name="lost">The identity keys of the HSMs that a recovery has given up.</param>
+internal sealed class HeadComparison(
+    string hsm,
+    HardwareIdentity identity,
+    ClusterIdentity cluster,
+    Module module,
+    IReadOnlyDictionary<string, byte[]> lost,
+    TimeProvider clock,
+    ForkGuard guard
+) : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
@@ -20,39 +29,13 @@ internal sealed class HeadComparison : IAsyncDisposable
     // The maximum number of attempts for HSMs that do not answer. More are not needed, because an HSM that was down asks the others itself when it starts.
     private const int MaxTries = 3;
 
-    private readonly string _hsm;
-    private readonly HardwareIdentity _identity;
-    private readonly ClusterIdentity _cluster;
-    private readonly Module _module;
-    private readonly TimeProvider _clock;
-    private readonly IReadOnlyDictionary<string, byte[]> _lost;
-    private readonly ForkGuard _guard;
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Task _comparing;
+    private Task _comparing = Task.CompletedTask;
 
-    /// <param name="lost">The identity keys of the HSMs that a recovery has given up.</param>
     /// <param name="announce">Tells the clients of a recovery. It runs before each comparison.</param>
     /// <param name="isShared">Whether HSMs of other machines can use the store.</param>
-    public HeadComparison(
-        string hsm,
-        HardwareIdentity identity,
-        ClusterIdentity cluster,
-        Module module,
-        IReadOnlyDictionary<string, byte[]> lost,
-        Func<CancellationToken, Task> announce,
-        bool isShared,
-        TimeProvider clock,
-        ForkGuard guard,
-        ILogger logger
-    )
+    public void Start(Func<CancellationToken, Task> announce, bool isShared, ILogger logger)
     {
-        _hsm = hsm;
-        _identity = identity;
-        _cluster = cluster;
-        _module = module;
-        _clock = clock;
-        _guard = guard;
-        _lost = lost;
         var began = clock.GetTimestamp();
         _comparing = Task.Run(() => FollowAsync(() => module.OwnCommits + CountPeriods(), AnnounceAndCompareAsync, logger, clock, _stopping.Token));
 
@@ -70,21 +53,21 @@ internal sealed class HeadComparison : IAsyncDisposable
     /// <exception cref="IdentityException">The question does not come from an HSM of the cluster, or the store can't be read now.</exception>
     public async ValueTask<byte[]> AnswerAsync(ReadOnlyMemory<byte> question, CancellationToken cancel)
     {
-        ReadOnlyMemory<byte>? FindLostKey(string hsm) => _lost.TryGetValue(hsm, out var key) ? key : default(ReadOnlyMemory<byte>?);
+        ReadOnlyMemory<byte>? FindLostKey(string id) => lost.TryGetValue(id, out var key) ? key : default(ReadOnlyMemory<byte>?);
 
-        var asked = SeenHead.Read(question, _cluster.Cluster.Value, _hsm, hsm => FindMemberKey(hsm) ?? FindLostKey(hsm));
+        var asked = SeenHead.Read(question, cluster.Cluster.Value, hsm, from => FindMemberKey(from) ?? FindLostKey(from));
 
         // Read the store first. If this HSM does not know the other HSM's head afterwards, the head is not in its store.
-        if (await _module.FindStoreTroubleAsync(cancel) is not null)
+        if (await module.FindStoreTroubleAsync(cancel) is not null)
         {
             throw new IdentityException("the store can't be read now");
         }
 
         var witnessed = new WitnessedHead(asked.From, asked.Head);
-        var answer = new SeenHead(_cluster.Cluster.Value, _hsm, asked.From, asked.Nonce, _module.NewestId, _module.Lacks(witnessed)).Write(_identity);
+        var answer = new SeenHead(cluster.Cluster.Value, hsm, asked.From, asked.Nonce, module.NewestId, module.Lacks(witnessed)).Write(identity);
         if (FindMemberKey(asked.From) is not null) // A lost HSM gets an answer, but can't stop this one.
         {
-            _guard.Check(witnessed);
+            guard.Check(witnessed);
         }
 
         return answer;
@@ -127,35 +110,35 @@ internal sealed class HeadComparison : IAsyncDisposable
 
     private async Task CompareWithAllAsync()
     {
-        Member[] silent = [.. _module.Membership.Members.Where(member => member.Hsm != _hsm)];
+        Member[] silent = [.. module.Membership.Members.Where(member => member.Hsm != hsm)];
         for (var tries = 0; tries < MaxTries && silent.Length > 0; tries++)
         {
             var answered = await Task.WhenAll(silent.Select(CompareAsync));
             silent = [.. silent.Where((_, index) => !answered[index])];
-            await Task.Delay(Pause, _clock, _stopping.Token);
+            await Task.Delay(Pause, clock, _stopping.Token);
         }
     }
 
     // Returns false if the other HSM did not answer, or the store can't be read.
     private async Task<bool> CompareAsync(Member peer)
     {
-        var certificate = _module.Membership.Certificate;
-        var question = new HeadQuestion(_hsm, _identity, _cluster);
-        if (certificate is null || await question.AskAsync(peer, certificate, _module.NewestId, _stopping.Token) is not { } answer)
+        var certificate = module.Membership.Certificate;
+        var question = new HeadQuestion(hsm, identity, cluster);
+        if (certificate is null || await question.AskAsync(peer, certificate, module.NewestId, _stopping.Token) is not { } answer)
         {
             return false;
         }
 
         // This HSM may just be behind, so it must read the store before it decides.
-        var isRead = await _module.FindStoreTroubleAsync(_stopping.Token) is null;
+        var isRead = await module.FindStoreTroubleAsync(_stopping.Token) is null;
         if (isRead && FindMemberKey(peer.Hsm) is not null)
         {
-            _guard.Check(new(peer.Hsm, answer.Head));
+            guard.Check(new(peer.Hsm, answer.Head));
         }
 
         return isRead;
     }
 
-    private ReadOnlyMemory<byte>? FindMemberKey(string hsm) =>
-        _module.Membership.Members.Where(member => member.Hsm == hsm).Select(member => (ReadOnlyMemory<byte>?)member.IdentityKey).FirstOrDefault();
+    private ReadOnlyMemory<byte>? FindMemberKey(string id) =>
+        module.Membership.Members.Where(member => member.Hsm == id).Select(member => (ReadOnlyMemory<byte>?)member.IdentityKey).FirstOrDefault();
 }

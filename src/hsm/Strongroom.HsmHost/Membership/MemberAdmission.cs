@@ -42,11 +42,7 @@ internal sealed record MemberAdmission(
             writer.WriteTextString(cluster.Cluster.Value);
             writer.WriteTextString(member.Hsm);
             writer.WriteByteString(KeyEnvelope.Seal(member.WrappingKey.Span, Purpose(cluster.Cluster.Value, member.Hsm), keys.Span));
-            writer.WriteUInt64(head.Position.Epoch);
-            writer.WriteUInt64(head.Position.Sequence);
-            Span<byte> hash = stackalloc byte[HeadHash.Length];
-            head.Hash.Write(hash);
-            writer.WriteByteString(hash);
+            new HeadId(head.Position, head.Hash).Write(writer);
             writer.WriteTextString(identity.OwnerCertificate);
             writer.WriteTextString(identity.ManufacturerCertificate);
             writer.WriteTextString(roots.Owner);

@@ -19,7 +19,7 @@ internal static class MemberKey
             state.WriteSealed(root, Item, newKey.Span);
         }
 
-        return Read(state, root, Item);
+        return state.ReadKeyPair(root, Item);
     }
 
     public static bool WasReplaced(StateDirectory state) => FormerItems(state).Any();
@@ -40,7 +40,7 @@ internal static class MemberKey
     {
         foreach (var item in FormerItems(state).Prepend(Item))
         {
-            using var key = Read(state, root, item);
+            using var key = state.ReadKeyPair(root, item);
             if (KeyEnvelope.TryOpen(key, purpose, envelope) is { } content)
             {
                 return content;
@@ -58,11 +58,5 @@ internal static class MemberKey
     {
         using var key = EvpKey.GenerateEc(EcCurve.P384);
         return key.ToPkcs8();
-    }
-
-    private static EvpKey Read(StateDirectory state, RootKey root, string item)
-    {
-        using var encoded = state.ReadSealed(root, item);
-        return EvpKey.FromPkcs8(encoded.Span) ?? throw new StateException($"{state.File(item)} holds no key");
     }
 }

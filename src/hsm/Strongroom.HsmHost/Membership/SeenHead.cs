@@ -20,17 +20,13 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
 
     public byte[] Write(HardwareIdentity identity)
     {
-        var hash = new byte[HeadHash.Length];
-        Head.Hash.Write(hash);
         var content = RecordCbor.Write(Fields, Format, writer =>
         {
             writer.WriteTextString(Cluster);
             writer.WriteTextString(From);
             writer.WriteTextString(To);
             writer.WriteByteString(Nonce.Span);
-            writer.WriteUInt64(Head.Position.Epoch);
-            writer.WriteUInt64(Head.Position.Sequence);
-            writer.WriteByteString(hash);
+            Head.Write(writer);
             writer.WriteBoolean(LacksOther);
         });
         return SignedStatement.Write(identity, Kind, Head.AppendTermTo(content));

@@ -78,7 +78,7 @@ internal static class Approvals
 
     public static Outcome<GetQuorumSettingsReply> GetSettings(Exchange exchange, GetQuorumSettingsRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         var settings = exchange.Module.Quorum.Settings;
         return new GetQuorumSettingsReply(
             (ulong)settings.User,

@@ -22,7 +22,7 @@ internal static class ClusterRotation
 
     public static Outcome<GetClusterRotationReply> Get(Exchange exchange, GetClusterRotationRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         var status = exchange.Module.Rotation.Status;
         return new GetClusterRotationReply(
             status.Epoch,

@@ -70,6 +70,9 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
         SlowKey = null;
     }
 
+    /// <exception cref="WireFormatException">The client has not proved its instance key yet.</exception>
+    public void RequireAttached() => _ = Caller;
+
     /// <summary>Whether a search must wait for a store read: another HSM may have just created a match.</summary>
     public bool AwaitsAll() => MustCatchUp = !HasCaughtUp && Module.HasOtherHsms;
 

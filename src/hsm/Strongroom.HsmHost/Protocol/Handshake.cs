@@ -62,7 +62,7 @@ internal static class Handshake
 
     public static Outcome<EchoReply> Echo(Exchange exchange, EchoRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         return new EchoReply(request.Data);
     }
 }

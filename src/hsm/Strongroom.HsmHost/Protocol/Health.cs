@@ -11,7 +11,7 @@ internal static class Health
 
     public static Outcome<GetHealthReply> Get(Exchange exchange, GetHealthRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         var hsm = exchange.Peer.Hsm;
         var position = exchange.Module.Position;
         var audit = exchange.Module.Audit.Trouble;
@@ -36,7 +36,7 @@ internal static class Health
     /// <summary>Lets the HSMs of a cluster compare what they have read from the store.</summary>
     public static async ValueTask<Outcome<CompareHeadsReply>> CompareHeadsAsync(Exchange exchange, CompareHeadsRequest request, CancellationToken cancel)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         try
         {
             return new CompareHeadsReply(await exchange.Peer.Hsm.Heads.AnswerAsync(request.Head, cancel));
@@ -49,20 +49,20 @@ internal static class Health
 
     public static Outcome<ProbeReply> Probe(Exchange exchange, ProbeRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         var probe = exchange.Module.Probe;
         return new ProbeReply(probe.Run() ?? "", (ulong)Math.Max(0, probe.Now.ToUnixTimeSeconds()), exchange.Peer.Hsm.ShareSet() ?? "");
     }
 
     public static Outcome<GetFullDisksReply> GetFullDisks(Exchange exchange, GetFullDisksRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         return new GetFullDisksReply([.. exchange.Peer.Hsm.Disks.Full().Select(name => new WireDisk(name))]);
     }
 
     public static Outcome<GetFipsModuleReply> GetFipsModule(Exchange exchange, GetFipsModuleRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         return new GetFipsModuleReply(FipsModule.Loaded?.Name ?? "", FipsModule.Loaded?.Version ?? "", (ulong)(exchange.Peer.Hsm.FipsCertificate ?? 0));
     }
 
@@ -73,14 +73,14 @@ internal static class Health
         CancellationToken cancel
     )
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         var use = await exchange.Module.Audit.FindEarlierGcmUseAsync(cancel);
         return new GetEarlierGcmUseReply(use.IsComplete, (ulong)use.Keys, (ulong)Math.Max(0, use.Last.ToUnixTimeSeconds()));
     }
 
     public static Outcome<ListHsmsReply> ListHsms(Exchange exchange, ListHsmsRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         return new ListHsmsReply([
             .. exchange.Module.Membership.Members.Select(member => new WireHsmPlace(member.Hsm, member.Address, (ulong)member.Port, member.Zone)),
         ]);
@@ -89,7 +89,7 @@ internal static class Health
     /// <summary>Returns which members of etcd answer. `strongroom status` on the HSM's own machine shows why the others do not.</summary>
     public static Outcome<GetStoreMembersReply> GetStoreMembers(Exchange exchange, GetStoreMembersRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         var members = exchange.Module.StoreMembers.Take(MaxMembers);
         return new GetStoreMembersReply([.. members.Select(member => new WireStoreMember(Shorten(member.Name), member.Trouble is null))]);
 
@@ -103,7 +103,7 @@ internal static class Health
         CancellationToken cancel
     )
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
 
         // Return only whether there is a problem. The cause contains names of machines and files, so only `strongroom status` on the HSM's
         // own machine shows it.

@@ -42,7 +42,7 @@ internal static class LocalSockets
 
     public static Outcome<MoveToLocalSocketReply> Move(Exchange exchange, MoveToLocalSocketRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         if (!exchange.Peer.Socket.TryMoveAfterWrite())
         {
             return NotConnected;

@@ -42,7 +42,7 @@ internal static class Mtls
 
     public static Outcome<ListTrustAnchorsReply> List(Exchange exchange, ListTrustAnchorsRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         return new ListTrustAnchorsReply([.. exchange.Module.Mtls.Anchors.Select(anchor => new WireTrustAnchor((ulong)anchor.Reference, anchor.Certificates))]);
     }
 

@@ -5,7 +5,6 @@ using Strongroom.Hsm.Objects;
 
 namespace Strongroom.HsmHost.Protocol;
 
-/// <summary>Functions for objects and their attributes.</summary>
 internal static class Objects
 {
     public static async ValueTask<Outcome<CreateObjectReply>> CreateAsync(Exchange exchange, CreateObjectRequest request, CancellationToken cancel)

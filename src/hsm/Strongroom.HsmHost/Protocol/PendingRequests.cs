@@ -7,7 +7,7 @@ internal static class PendingRequests
 {
     public static async ValueTask<Outcome<ListRequestsReply>> ListAsync(Exchange exchange, ListRequestsRequest request, CancellationToken cancel)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
 
         // This call reads the store, because another HSM may have opened a request a moment ago.
         await exchange.Module.FindStoreTroubleAsync(cancel);

@@ -20,7 +20,7 @@ internal static class Quotes
 
     public static ValueTask<Outcome<GetQuoteReply>> GetAsync(Exchange exchange, GetQuoteRequest request, CancellationToken cancel)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         var hsm = exchange.Peer.Hsm;
         return UseTpmAsync<GetQuoteReply>(
             hsm,

@@ -27,7 +27,7 @@ internal static class SessionFunctions
 
     public static Outcome<GetMechanismsReply> GetMechanisms(Exchange exchange, GetMechanismsRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         return new GetMechanismsReply([
             .. exchange
                 .Module.Crypto.GetMechanisms()

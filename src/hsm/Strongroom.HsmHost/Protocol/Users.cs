@@ -38,7 +38,7 @@ internal static class Users
     // Verifying the signature takes time, so this function runs outside the reading loop.
     public static Outcome<PrepareAdminReply> PrepareAdmin(Exchange exchange, PrepareAdminRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         var prepared = exchange.Module.NewAdmins.Prepare(request.Name, request.Password, request.Key, request.Signature);
         return prepared.IsOk ? new PrepareAdminReply(prepared.Value) : prepared.Cause;
     }
@@ -48,7 +48,7 @@ internal static class Users
 
     public static Outcome<ListUsersReply> List(Exchange exchange, ListUsersRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         var page = exchange.Module.Users.List(request.After);
         return new ListUsersReply([.. page.Users.Select(u => new WireUser(u.Name, (ulong)u.Role, u.Locked, u.MultiFactor, u.Approves))], page.More);
     }
@@ -71,7 +71,7 @@ internal static class Users
 
     public static Outcome<GetClusterInfoReply> GetClusterInfo(Exchange exchange, GetClusterInfoRequest request)
     {
-        _ = exchange.Caller; // Throws before Attach.
+        exchange.RequireAttached();
         var info = exchange.Module.Cluster.GetInfo();
         return new GetClusterInfoReply(
             info.Cluster,

@@ -155,6 +155,13 @@ internal sealed partial class StateDirectory : IDisposable
         }
     }
 
+    /// <summary>Reads an encrypted item in PKCS#8. The caller must dispose the key.</summary>
+    public EvpKey ReadKeyPair(RootKey root, string item)
+    {
+        using var encoded = ReadSealed(root, item);
+        return EvpKey.FromPkcs8(encoded.Span) ?? throw new StateException($"{File(item)} holds no key");
+    }
+
     /// <summary>Like <see cref="ReadSealed"/>, but returns null if the key does not open the item.</summary>
     public SecretBuffer? TryReadSealed(RootKey root, string item)
     {
