@@ -41,6 +41,9 @@ internal sealed class KmipConnections(
     /// <summary>Null if no peer can be a load balancer.</summary>
     public ListedProxies? Proxies { get; init; }
 
+    /// <summary>Gets refused connections. The KMS logs all requests.</summary>
+    public Aws.Logging.CallLog? Calls { get; init; }
+
     public async Task ServeAsync(Socket socket, CancellationToken stop)
     {
         // The thread that accepts connections must not serve one.
@@ -159,9 +162,6 @@ internal sealed class KmipConnections(
             return null;
         }
     }
-
-    /// <summary>Gets refused connections. The KMS logs all requests.</summary>
-    public Aws.Logging.CallLog? Calls { get; init; }
 
     // Strangers must not fill the disk, so the metrics have every refusal, but the log has only one a second.
     private void Refuse(string address, string cause)

@@ -4,28 +4,19 @@ using System.Text;
 namespace Strongroom.Kmip;
 
 /// <summary>An item of KMIP's encoding: tag, type, length and value. The methods that read a field refuse a wrong type and a repetition.</summary>
-public sealed class Ttlv
+public sealed class Ttlv(KmipTag tag, ItemType type, long number, ReadOnlyMemory<byte> bytes, Ttlv[] items)
 {
-    internal Ttlv(KmipTag tag, ItemType type, long number, ReadOnlyMemory<byte> bytes, Ttlv[] items)
-    {
-        Tag = tag;
-        Type = type;
-        Number = number;
-        Bytes = bytes;
-        Items = items;
-    }
+    public KmipTag Tag { get; } = tag;
 
-    public KmipTag Tag { get; }
-
-    public ItemType Type { get; }
+    public ItemType Type { get; } = type;
 
     /// <summary>The value of all types with a fixed length.</summary>
-    public long Number { get; }
+    public long Number { get; } = number;
 
     /// <summary>The value of a string or big integer. It is a part of the message, so clearing the message clears it too.</summary>
-    public ReadOnlyMemory<byte> Bytes { get; }
+    public ReadOnlyMemory<byte> Bytes { get; } = bytes;
 
-    public Ttlv[] Items { get; }
+    public Ttlv[] Items { get; } = items;
 
     public string Text => Encoding.UTF8.GetString(Bytes.Span);
 

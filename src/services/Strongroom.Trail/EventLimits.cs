@@ -49,13 +49,13 @@ public sealed class EventLimits(TimeProvider time)
                 return json;
             }
 
-            AddEventData(logged, "cutFromBytes", json.Length);
+            NoteCut(logged, json.Length);
             return BytesOf(logged);
         }
 
         if (json.Length > MaxBytes)
         {
-            AddEventData(logged, "cutFromBytes", json.Length);
+            NoteCut(logged, json.Length);
             EventCut.Apply(logged, MaxBytes);
         }
 
@@ -118,7 +118,7 @@ public sealed class EventLimits(TimeProvider time)
         return (string?)(identity?["sessionContext"]?["sessionIssuer"]?["arn"] ?? identity?["identityProvider"] ?? identity?["arn"]);
     }
 
-    private static void AddEventData(JsonObject logged, string name, long number) => (logged["additionalEventData"] ??= new JsonObject())[name] = number;
+    private static void NoteCut(JsonObject logged, long fullLength) => (logged["additionalEventData"] ??= new JsonObject())["cutFromBytes"] = fullLength;
 
     private static byte[] BytesOf(JsonObject logged) => Encoding.UTF8.GetBytes(logged.ToJsonString());
 

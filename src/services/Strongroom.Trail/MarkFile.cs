@@ -49,15 +49,7 @@ public static class MarkFile
     /// <summary>Appends a line durably, in place of one that a crash has cut off.</summary>
     internal static void Append(TrailPart part, string line)
     {
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.OpenOrCreate,
-            Access = FileAccess.ReadWrite,
-            Share = FileShare.ReadWrite | FileShare.Delete,
-            BufferSize = 0,
-            UnixCreateMode = SharedFolder.ModeOf(part.Marks, UnixFileMode.UserRead | UnixFileMode.UserWrite),
-        };
-        using var file = new FileStream(part.Marks, options);
+        using var file = TrailLog.OpenAtEnd(part.Marks);
         var end = EndOfLines(file);
         file.SetLength(end);
         file.Position = end;

@@ -9,7 +9,6 @@ public sealed class TrailLog : IDisposable
 {
     private const long RoomStep = 1 << 20;
 
-    private readonly string _folder;
     private readonly long _maxPart;
     private readonly TimeProvider _time;
     private readonly Lock _lock = new();
@@ -31,7 +30,7 @@ public sealed class TrailLog : IDisposable
     /// <exception cref="IOException">The folder can't be used.</exception>
     public TrailLog(string folder, long maxPart, TimeProvider time)
     {
-        _folder = folder;
+        Folder = folder;
         _maxPart = maxPart;
         _time = time;
         Limits = new(time);
@@ -52,7 +51,7 @@ public sealed class TrailLog : IDisposable
         }
     }
 
-    public string Folder => _folder;
+    public string Folder { get; }
 
     /// <summary>Whether the log refuses new events. See <see cref="TrailClosure"/>.</summary>
     public bool IsClosed => _isClosed;
@@ -67,7 +66,7 @@ public sealed class TrailLog : IDisposable
     {
         lock (_lock)
         {
-            Directory.CreateDirectory(_folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            Directory.CreateDirectory(Folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
             Begin(DateOnly.FromDateTime(_time.GetUtcNow().UtcDateTime));
         }
     }
@@ -99,7 +98,7 @@ public sealed class TrailLog : IDisposable
         {
             try
             {
-                return DiskRoom.IsFull(_folder);
+                return DiskRoom.IsFull(Folder);
             }
             catch (Exception missing) when (missing is IOException or UnauthorizedAccessException or ArgumentException)
             {
@@ -310,8 +309,8 @@ public sealed class TrailLog : IDisposable
     private void Begin(DateOnly today)
     {
         var (day, part) = today > _day ? (today, 1) : (_day, _part + 1);
-        var path = new TrailPart(_folder, day, part, PartForm.Plain).File;
-        var file = Open(path);
+        var path = new TrailPart(Folder, day, part, PartForm.Plain).File;
+        var file = OpenAtEnd(path);
         try
         {
             if (file.Length == 0)
@@ -343,7 +342,7 @@ public sealed class TrailLog : IDisposable
     // Returns false if the part has no complete line. Then it contains no events.
     private bool Continue(string newest)
     {
-        var file = Open(newest);
+        var file = OpenAtEnd(newest);
         var (line, end) = LastLine(file);
         if (end == 0)
         {
@@ -385,7 +384,7 @@ public sealed class TrailLog : IDisposable
         }
     }
 
-    private static FileStream Open(string path)
+    internal static FileStream OpenAtEnd(string path)
     {
         var options = new FileStreamOptions
         {

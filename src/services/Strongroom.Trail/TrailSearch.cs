@@ -61,9 +61,6 @@ public sealed class TrailSearch(Func<string, bool> matches)
         PartsOf(log).SelectMany(part => Enumerable.Reverse(part.Read(form => NewestIn(part, form, int.MaxValue, CancellationToken.None), NeedsOnlyChanges)));
 
     /// <summary>Reads only what a folder has, without a report of gaps.</summary>
-    public List<string> ReadNewest(string folder, int count, CancellationToken cancel) => ReadNewest(new TrailSource(folder), count, cancel);
-
-    /// <summary>Reads only what a folder has, without a report of gaps.</summary>
     public IEnumerable<string> Read(string folder) => Read(new TrailSource(folder));
 
     // A part's day is never before that of its events, except around midnight. It can be much later, if the clock was set back.

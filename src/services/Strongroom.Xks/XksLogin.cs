@@ -9,7 +9,6 @@ public static class XksLogin
     /// <summary>Returns a login that never sends a password which the HSMs have refused before.</summary>
     public static StandingLogin Create(XksFile file, XksRecord record, HsmClientOptions options)
     {
-        ArgumentNullException.ThrowIfNull(record);
         var refused = new RefusedPassword(file, record);
         return new(new HsmClient(options), record.User, Encoding.UTF8.GetBytes(record.Password))
         {

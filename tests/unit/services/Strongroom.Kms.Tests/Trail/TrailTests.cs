@@ -132,7 +132,7 @@ public sealed class TrailTests : IDisposable
             }
 
             Assert.All([0, 1, 2, 9, 10, 11, 39, 40, 99], count =>
-                Assert.Equal(TrailSearch.All.Read(_folder).TakeLast(count), TrailSearch.All.ReadNewest(_folder, count, CancellationToken.None))
+                Assert.Equal(TrailSearch.All.Read(_folder).TakeLast(count), TrailSearch.All.ReadNewest(new TrailSource(_folder), count, CancellationToken.None))
             );
         }
     }
@@ -154,9 +154,9 @@ public sealed class TrailTests : IDisposable
                 }
             }
 
-            TrailSearch.All.ReadNewest(_folder, 10, CancellationToken.None);
+            TrailSearch.All.ReadNewest(new TrailSource(_folder), 10, CancellationToken.None);
             bytes = GC.GetAllocatedBytesForCurrentThread();
-            var newest = TrailSearch.All.ReadNewest(_folder, 10, CancellationToken.None);
+            var newest = TrailSearch.All.ReadNewest(new TrailSource(_folder), 10, CancellationToken.None);
             bytes = GC.GetAllocatedBytesForCurrentThread() - bytes;
             return [.. newest.Select(line => line[..line.IndexOf(",\"chain\"", StringComparison.Ordinal)] + "}")];
         }
