@@ -3,13 +3,7 @@ using Strongroom.Store;
 namespace Strongroom.Kms;
 
 /// <summary>The KMS can't open its records until admins act.</summary>
-public sealed class KmsObstacleException : StoreException
+public sealed class KmsObstacleException(KmsObstacle obstacle, string message, Exception? inner = null) : StoreException(message, inner)
 {
-    internal KmsObstacleException(KmsObstacle obstacle, string message)
-        : base(message) => Obstacle = obstacle;
-
-    internal KmsObstacleException(KmsObstacle obstacle, string message, Exception inner)
-        : base(message, inner) => Obstacle = obstacle;
-
-    public KmsObstacle Obstacle { get; }
+    public KmsObstacle Obstacle => obstacle;
 }

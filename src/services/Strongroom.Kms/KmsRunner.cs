@@ -94,17 +94,12 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
         using var anchorKey = RecordOpening.DeriveAnchorKey((settings.FirstInstanceKey ?? settings.Hsms.InstanceKey!.Value).Span);
         try
         {
-            return await RecordStore.OpenAsync(
-                Path.Combine(settings.Folder, "records"),
-                settings.Shared,
-                keys.Keys,
-                rotation.Reached,
-                anchorKey,
-                settings.AnchorCopy,
-                time,
-                stop,
-                settings.Machine is null ? [] : await settings.Machine.ListHeadsAsync(stop)
-            );
+            var folder = Path.Combine(settings.Folder, "records");
+            var opening = new RecordOpening(folder, settings.Shared, keys.Keys, rotation.Reached, anchorKey, settings.AnchorCopy, time)
+            {
+                Witnessed = settings.Machine is null ? [] : await settings.Machine.ListHeadsAsync(stop),
+            };
+            return await opening.OpenAsync(stop);
         }
         catch (StoreException unread) when (unread.Fatal)
         {

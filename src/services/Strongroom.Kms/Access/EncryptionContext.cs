@@ -25,9 +25,12 @@ internal sealed class EncryptionContext
     public byte[] Canonical { get; }
 
     /// <exception cref="AwsException">The context is too long.</exception>
-    public static EncryptionContext Read(JsonObject input, string member = "EncryptionContext")
+    public static EncryptionContext Read(JsonObject input, string member = "EncryptionContext") => Of(input[member] as JsonObject);
+
+    /// <inheritdoc cref="Read"/>
+    public static EncryptionContext Of(JsonObject? given)
     {
-        if (input[member] is not JsonObject { Count: > 0 } given)
+        if (given is not { Count: > 0 })
         {
             return None;
         }

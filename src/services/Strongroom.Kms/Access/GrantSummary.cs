@@ -54,7 +54,7 @@ internal sealed class GrantSummary
             return "is empty";
         }
 
-        if ((grant.ContextEquals ?? grant.ContextSubset) is not { Count: > 0 } wanted)
+        if (grant.RequiredContext is not { Count: > 0 } wanted)
         {
             return null;
         }

@@ -150,7 +150,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         var report = new JsonObject
         {
             ["KeyArn"] = current.Key.Arn,
-            ["KeyState"] = KeyStates.Of(current.Key.Record, state.IsAvailable(current.Key.Record)).ToString(),
+            ["KeyState"] = state.StateOf(current.Key.Record).ToString(),
             ["Access"] = Show(WithoutSessionsLikeRoles(ownAccount).Concat(FindExcepted(ownAccount, sessions, call.Region))),
             ["OtherAccounts"] = Show(otherAccounts),
             ["DeletedPrincipals"] = Members.Array(DeletedPrincipal.AllIn(call, next.Key.Record).Select(entry => entry.Show(call.Region))),

@@ -4,26 +4,15 @@ using Strongroom.Kms.Grants;
 namespace Strongroom.Kms.Access;
 
 /// <summary>Finds out who can use a key, by asking <see cref="KeyAccess"/> for each caller and operation.</summary>
-internal sealed class KeyPermissions
+/// <param name="asking">The call that asks. Its time and region apply.</param>
+internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView view)
 {
     private const string ByPolicies = "Policies";
     private const string ByGrant = "A grant";
     public const Known Facts = Known.Arn | Known.Resource | Known.Alias;
-    private readonly AwsCall _asking;
-    private readonly KeyAccess _access;
-    private readonly GrantSummary _grants;
-    private readonly OperationRule[] _rules;
-    private readonly KeyView _view;
-
-    /// <param name="asking">The call that asks. Its time and region apply.</param>
-    public KeyPermissions(AwsCall asking, KeyAccess access, KeyView view)
-    {
-        _asking = asking;
-        _access = access;
-        _grants = GrantSummary.Of(view.Grants);
-        _rules = OperationRule.For(view.Key.Record);
-        _view = view with { Grants = _grants.Grants };
-    }
+    private readonly GrantSummary _grants = GrantSummary.Of(view.Grants);
+    private readonly OperationRule[] _rules = OperationRule.For(view.Key.Record);
+    private readonly KeyView _view = view with { Grants = GrantSummary.Of(view.Grants).Grants };
 
     /// <summary>The principals that the key's policy and grants name.</summary>
     public IEnumerable<string> Named => Written.Principals.Concat(_view.Grants.ByGrantee.Keys);
@@ -52,10 +41,10 @@ internal sealed class KeyPermissions
     public bool HasAny(Caller caller, bool isAnySession)
     {
         var known = KnownOf(isAnySession);
-        return Array.Exists(_access.FindPossible(CallOf(caller), _rules, _view, known), rule =>
+        return Array.Exists(access.FindPossible(CallOf(caller), _rules, _view, known), rule =>
         {
             var call = CallOf(caller);
-            return NamesFor(call, rule).Any(alias => _access.Forecast(call, rule.Operation, _view, alias, new Outlook(known, rule.Action)) is null)
+            return NamesFor(call, rule).Any(alias => access.Forecast(call, rule.Operation, _view, alias, new Outlook(known, rule.Action)) is null)
                 && LimitOf(call, rule, ByPolicies) is not null;
         });
     }
@@ -70,7 +59,7 @@ internal sealed class KeyPermissions
     /// <summary>Lists the most that callers of other accounts could get. Their own policies decide the rest, and are not shown.</summary>
     public IEnumerable<KeyPermission> OfOtherAccounts()
     {
-        var deleted = DeletedPrincipal.AllIn(_asking, Key).Select(entry => entry.Written).ToHashSet();
+        var deleted = DeletedPrincipal.AllIn(asking, Key).Select(entry => entry.Written).ToHashSet();
         var written = Written;
         var actions = OperationRule.For(Key).Where(rule => rule.OtherAccounts).Select(rule => rule.Action);
         var byPolicy =
@@ -81,7 +70,7 @@ internal sealed class KeyPermissions
             from grant in _view.Grants.ById.Values
             where
                 grant.Grantee.Split(':').ElementAtOrDefault(4) != Key.Account
-                && (grant.GranteeId is null || grant.GranteeId == _asking.Rights.IdOf(grant.Grantee))
+                && (grant.GranteeId is null || grant.GranteeId == asking.Rights.IdOf(grant.Grantee))
             let constraints = _grants.ConstraintsOf(grant)
             let denials = written.DenialsForOutsiders(Key.Account, $"kms:{grant.Operations[0]}", _view.Key.Arn)
             select Permission(Shown(grant.Grantee), ByGrant, grant.Operations[0], constraints.Words, constraints.Hash, denials);
@@ -117,13 +106,13 @@ internal sealed class KeyPermissions
     /// <summary>KMIP clients create objects under their own key, and decrypt their scope's objects.</summary>
     public IEnumerable<KeyPermission> OfKmipClients(Kmip.KmipIndex kmip)
     {
-        var clients = kmip.Clients.Where(client => (client.Account, client.Region) == (Key.Account, Key.Region) && client.HasUser(_asking)).ToArray();
+        var clients = kmip.Clients.Where(client => (client.Account, client.Region) == (Key.Account, Key.Region) && client.HasUser(asking)).ToArray();
         var scopes = clients is [] ? [] : kmip.Objects.Where(stored => stored.Key == Key.Id).Select(stored => stored.Scope).ToHashSet();
         return from client in clients
             from operation in OperationsOf(client)
             let call = CallOf(new(client.Account, client.UserArn, client.UserId))
             let outlook = new Outlook(Facts | Known.Session, $"kms:{operation}")
-            where !_access.IsDeniedToKmip(call, operation, _view, null)
+            where !access.IsDeniedToKmip(call, operation, _view, null)
             let denials = OpenConditions(call, outlook).SelectMany(source => source).Where(IsDenial)
             let words = string.Join("; ", denials.Prepend($"only for the KMIP objects of the scope {client.Scope}, as the user's policies allow"))
             select new KeyPermission(Shown(client.UserArn), $"The KMIP client {client.Name}", operation, words, client.Name + words);
@@ -145,7 +134,7 @@ internal sealed class KeyPermissions
 
     private IEnumerable<KeyPermission> FindAll(Caller caller, OperationRule[] rules, Known known)
     {
-        var possible = _access.FindPossible(CallOf(caller), rules, _view, known);
+        var possible = access.FindPossible(CallOf(caller), rules, _view, known);
         return possible.Select(rule => Find(caller, rule, known)).OfType<KeyPermission>();
     }
 
@@ -182,7 +171,7 @@ internal sealed class KeyPermissions
     {
         var best = new Outlook(known, rule.Action);
         var worst = new Outlook(known, rule.Action, IsWorst: true);
-        var forecast = _access.PrepareForecasts(call, rule.Operation, _view, alias);
+        var forecast = access.PrepareForecasts(call, rule.Operation, _view, alias);
         var isCertain = Allows(_view.Grants, worst);
         if (!isCertain && !Allows(_view.Grants, best))
         {
@@ -242,7 +231,7 @@ internal sealed class KeyPermissions
         return AllowsAliases(isWorst: false) ? "only for the aliases that the caller's own policies allow" : null;
 
         bool AllowsAliases(bool isWorst) =>
-            _asking
+            asking
                 .Rights.Of(call.Caller)
                 .Forecast(rule.Action, AliasRecord.ArnOf(Key.Region, Key.Account, "alias/any"), new Outlook(Known.None, rule.Action, isWorst))
             == Decision.Allowed;
@@ -257,7 +246,7 @@ internal sealed class KeyPermissions
         return [ofCaller, [.. ofKey.Order(StringComparer.Ordinal)]];
     }
 
-    private AwsCall CallOf(Caller caller) => new("", [], caller, _asking.Region, "") { Rights = _asking.Rights.Of(caller) };
+    private AwsCall CallOf(Caller caller) => new("", [], caller, asking.Region, "") { Rights = asking.Rights.Of(caller) };
 
-    private string Shown(string arn) => Partitions.Shown(arn, _asking.Region);
+    private string Shown(string arn) => Partitions.Shown(arn, asking.Region);
 }

@@ -44,11 +44,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
         var statement = StatementOf(key, wanted, isShort);
         if (call.Input.Blob("Approval") is { } approval)
         {
-            if (!records.IsApproved(statement, approval))
-            {
-                throw new AwsException("AccessDeniedException", $"The cluster's admins have not approved this: {statement}.");
-            }
-
+            records.RequireApproval(statement, approval);
             await changes.ChangeAsync(key.Name, KeyNeed.None, Replace, cancel);
         }
 

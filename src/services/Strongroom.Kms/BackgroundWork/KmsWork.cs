@@ -162,7 +162,7 @@ internal sealed class KmsWork(
             var keyStore = await connections.OfAsync(key, cancel);
             await keyStore.EndKeyAsync(key, cancel);
         }
-        else if (key.IsUnmade && state.Store(new KeyName(key.Region, key.Store!)) is not null)
+        else if (key.IsUnmade && state.Store(key.StorePlace) is not null)
         {
             // The key was never finished, but may be in the cluster. It is deleted once the key store reconnects.
             return;

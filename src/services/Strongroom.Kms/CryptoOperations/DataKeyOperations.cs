@@ -15,14 +15,6 @@ internal sealed class DataKeyOperations(
     LastUses uses
 )
 {
-    public Task<JsonObject> GenerateAsync(AwsCall call, CancellationToken cancel) => GenerateAsync(call, reveal: true, cancel);
-
-    public Task<JsonObject> GenerateWithoutPlaintextAsync(AwsCall call, CancellationToken cancel) => GenerateAsync(call, reveal: false, cancel);
-
-    public Task<JsonObject> GeneratePairAsync(AwsCall call, CancellationToken cancel) => GeneratePairAsync(call, reveal: true, cancel);
-
-    public Task<JsonObject> GeneratePairWithoutPlaintextAsync(AwsCall call, CancellationToken cancel) => GeneratePairAsync(call, reveal: false, cancel);
-
     public async Task<JsonObject> GenerateRandomAsync(AwsCall call, CancellationToken cancel)
     {
         call.Rights.Require("kms:GenerateRandom", "*");
@@ -41,8 +33,9 @@ internal sealed class DataKeyOperations(
         return await keyStore.DrawAsync(length, cancel);
     }
 
-    private async Task<JsonObject> GenerateAsync(AwsCall call, bool reveal, CancellationToken cancel)
+    public async Task<JsonObject> GenerateAsync(AwsCall call, CancellationToken cancel)
     {
+        var reveal = call.Operation == "GenerateDataKey";
         var (key, context) = RequireSymmetric(call);
         var length = (call.Input.OptionalText("KeySpec"), call.Input.Number("NumberOfBytes")) switch
         {
@@ -64,8 +57,9 @@ internal sealed class DataKeyOperations(
         return Members.Compact(answer);
     }
 
-    private async Task<JsonObject> GeneratePairAsync(AwsCall call, bool reveal, CancellationToken cancel)
+    public async Task<JsonObject> GeneratePairAsync(AwsCall call, CancellationToken cancel)
     {
+        var reveal = call.Operation == "GenerateDataKeyPair";
         var (key, context) = RequireSymmetric(call);
         var spec = call.Input.Text("KeyPairSpec");
         if (key.Record.Store is not null)

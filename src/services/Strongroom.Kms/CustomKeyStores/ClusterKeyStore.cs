@@ -33,7 +33,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
         );
 
     /// <summary>Returns the material of a new key. It contains the label and id by which the key will be found in the cluster.</summary>
-    public static Material NewMaterial(KeyRecord key) => new(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32)), Encoding.UTF8.GetBytes(key.Arn), []);
+    public static Material NewMaterial(KeyRecord key) => new(RandomNumberGenerator.GetHexString(64, lowercase: true), Encoding.UTF8.GetBytes(key.Arn), []);
 
     public async Task<Material> BeginKeyAsync(string request, string caller, KeyRecord key, CancellationToken cancel)
     {

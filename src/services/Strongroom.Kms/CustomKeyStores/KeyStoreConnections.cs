@@ -31,7 +31,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
     public ICustomerClusters Clusters => clusters;
 
     /// <exception cref="AwsException">The store is not connected, or can't be reached.</exception>
-    public Task<IKeyStore> OfAsync(KeyRecord key, CancellationToken cancel) => OfAsync(new KeyName(key.Region, key.Store!), key.Arn, cancel);
+    public Task<IKeyStore> OfAsync(KeyRecord key, CancellationToken cancel) => OfAsync(key.StorePlace, key.Arn, cancel);
 
     /// <param name="subject">The object that can't be used without the store, for the error message.</param>
     public async Task<IKeyStore> OfAsync(KeyName store, string subject, CancellationToken cancel)
@@ -72,7 +72,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
     /// <exception cref="AwsException">The store is not ready for new keys.</exception>
     public async Task<IKeyStore> OfNewKeyAsync(KeyRecord key, CancellationToken cancel)
     {
-        var place = new KeyName(key.Region, key.Store!);
+        var place = key.StorePlace;
         if (records.State.Store(place)?.Cluster is { } cluster)
         {
             RequireZones(cluster.Id, await FindAsync(cluster.Id, cancel));

@@ -79,11 +79,11 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
 
     // The deletion of the store uses the same lock, because it looks for the store's keys.
     private Task<KeyRecord> AddAsync(KeyRecord key, CancellationToken cancel) =>
-        records.ChangeUnderLockAsync(KeyStoreRecord.PathOf(new KeyName(key.Region, key.Store!)), set => Add(set, key), cancel);
+        records.ChangeUnderLockAsync(KeyStoreRecord.PathOf(key.StorePlace), set => Add(set, key), cancel);
 
     private static KeyRecord Add(ChangeSet set, KeyRecord key)
     {
-        if (set.Store(new KeyName(key.Region, key.Store!)) is null)
+        if (set.Store(key.StorePlace) is null)
         {
             throw KeyStoreOperations.NotFound(key.Store!);
         }

@@ -6,7 +6,6 @@ namespace Strongroom.Kms.CustomKeyStores;
 internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyStoreConnections connections, TimeProvider time)
 {
     private const int MaxStores = 10;
-    private const string InCluster = "AWS_CLOUDHSM";
 
     // Two stores that are created at the same moment must not get the same name, cluster or proxy.
     private const string LockName = "stores";
@@ -17,12 +16,12 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
         call.Rights.Require("kms:CreateCustomKeyStore", "*");
-        var type = call.Input.OptionalText("CustomKeyStoreType") ?? InCluster;
-        CheckMembers(call, type, type == InCluster ? ClusterInputs : ProxyInputs);
-        var id = $"cks-{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(9))[..17]}";
+        var type = call.Input.OptionalText("CustomKeyStoreType") ?? KeyRecord.InCluster;
+        CheckMembers(call, type, type == KeyRecord.InCluster ? ClusterInputs : ProxyInputs);
+        var id = $"cks-{RandomNumberGenerator.GetHexString(17, lowercase: true)}";
         var name = call.Input.Text("CustomKeyStoreName");
         var store = new KeyStoreRecord(call.Caller.AccountId, call.Region, id, name, time.GetUtcNow());
-        if (type == InCluster)
+        if (type == KeyRecord.InCluster)
         {
             store = store with { Cluster = await ReadClusterAsync(call.Input, cancel) };
         }
@@ -114,7 +113,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
             throw KmsErrors.Invalid($"{missing} is required for a custom key store of type {type}.");
         }
 
-        var forbidden = type == InCluster ? ProxyInputs.Concat(VpcInputs) : ClusterInputs;
+        var forbidden = type == KeyRecord.InCluster ? ProxyInputs.Concat(VpcInputs) : ClusterInputs;
         if (forbidden.FirstOrDefault(call.Input.ContainsKey) is { } foreign)
         {
             throw KmsErrors.Invalid($"{foreign} is not for a custom key store of type {type}.");

@@ -36,7 +36,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
             return "missing";
         }
 
-        var condition = KeyStates.Of(key.Record, state.IsAvailable(key.Record));
+        var condition = state.StateOf(key.Record);
         if (condition != KeyState.Enabled)
         {
             return condition.ToString();
@@ -73,7 +73,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
 
     private bool MayRead(string userId, VaultSecret secret, KnownKey key, UserCalls users)
     {
-        var context = EncryptionContext.Read(new JsonObject { ["EncryptionContext"] = secret.ToEncryptionContext() });
+        var context = EncryptionContext.Of(secret.ToEncryptionContext());
         var outlook = new Outlook(KeyPermissions.Facts | Known.Session | Known.EncryptionContext, "kms:Decrypt");
         return users.FindCaller(userId) is { } caller
             && access.Forecast(BeginDecrypt(users, caller, key.Record.Region), "Decrypt", KeyView.Of(state, key), null, outlook, context) is null;

@@ -29,5 +29,5 @@ internal sealed class GrantDetailsList(KmsState state, KeyAccess access, GrantOp
         || grant.Grantee.Contains(text, StringComparison.OrdinalIgnoreCase)
         || grant.Name?.Contains(text, StringComparison.OrdinalIgnoreCase) == true
         || grant.Operations.Contains(text, StringComparer.OrdinalIgnoreCase)
-        || (grant.ContextEquals ?? grant.ContextSubset)?.Any(entry => entry.Value == text || $"{entry.Key}={entry.Value}" == text) == true;
+        || grant.RequiredContext?.Any(entry => entry.Value == text || $"{entry.Key}={entry.Value}" == text) == true;
 }

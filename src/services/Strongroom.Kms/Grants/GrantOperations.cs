@@ -108,9 +108,9 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
             RequestConditions.AddKey(call, retired.Record);
         }
 
-        if ((grant.ContextEquals ?? grant.ContextSubset) is { } constraint)
+        if (grant.RequiredContext is { } constraint)
         {
-            call.Rights.Context["kms:GrantConstraintType"] = [grant.ContextEquals is null ? "EncryptionContextSubset" : "EncryptionContextEquals"];
+            call.Rights.Context["kms:GrantConstraintType"] = [grant.ContextEquals is null ? GrantConstraint.Subset : GrantConstraint.Equal];
             RequestConditions.AddContext(call, constraint);
         }
 
@@ -173,7 +173,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
             throw KmsErrors.Invalid("Only grants for symmetric keys can have an encryption context constraint.");
         }
 
-        var id = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
+        var id = RandomNumberGenerator.GetHexString(64, lowercase: true);
         return new GrantRecord(key.Region, key.Id, id, grantee, operations, call.Caller.AccountId, time.GetUtcNow())
         {
             GranteeId = granteeId,
@@ -229,7 +229,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
                 ["RetiringPrincipal"] = grant.Retirer is null ? null : call.Rights.ShowPrincipal(grant.Retirer, grant.RetirerId, grant.Region),
                 ["IssuingAccount"] = Partitions.Shown($"arn:aws:iam::{grant.Issuer}:root", grant.Region),
                 ["Operations"] = Members.TextArray(grant.Operations),
-                ["Constraints"] = (grant.ContextEquals ?? grant.ContextSubset) is null ? null : ConstraintsOf(grant),
+                ["Constraints"] = grant.RequiredContext is null ? null : ConstraintsOf(grant),
             }
         );
 

@@ -44,7 +44,7 @@ internal static class GrantRules
 
         bool KeepsConstraintsOf(GrantRecord grant) =>
             (grant.ContextEquals is null || IsSame(grant.ContextEquals, wanted.ContextEquals))
-            && (grant.ContextSubset is null || ((wanted.ContextEquals ?? wanted.ContextSubset) is { } entries && Includes(entries, grant.ContextSubset)));
+            && (grant.ContextSubset is null || (wanted.RequiredContext is { } entries && Includes(entries, grant.ContextSubset)));
     }
 
     public static bool IsSame(Dictionary<string, string>? first, Dictionary<string, string>? second) =>

@@ -12,7 +12,7 @@ namespace Strongroom.Kms.Keys;
 /// </summary>
 internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreKeyCreation inStores, KeyFleet fleet, TimeProvider time, bool isDevelopment)
 {
-    public const int MaxKeys = 100_000;
+    private const int MaxKeys = 100_000;
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
@@ -27,35 +27,38 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(await MakeAsync(call, key, isChosenId: id is not null, cancel), state) };
     }
 
-    /// <summary>Returns the key of alias/aws/SERVICE in the caller's account. The key is created if it does not exist.</summary>
-    public async Task<KnownKey> ManagedAsync(AwsCall call, string service, CancellationToken cancel)
+    /// <summary>Creates the key of alias/aws/SERVICE in the caller's account.</summary>
+    public async Task CreateManagedAsync(AwsCall call, string service, CancellationToken cancel)
     {
         var alias = ManagedKeys.AliasOf(service);
-        if (state.Alias(call.Region, call.Caller.AccountId, alias) is null)
+        var now = time.GetUtcNow();
+        var key = New(call, KeyKinds.Symmetric, KeyKinds.EncryptDecrypt) with
         {
-            var now = time.GetUtcNow();
-            var key = New(call, KeyKinds.Symmetric, KeyKinds.EncryptDecrypt) with
-            {
-                Service = service,
-                Policy = ManagedKeys.PolicyOf(service, call.Caller.AccountId, call.Region),
-                Description = ManagedKeys.Describe(service),
-                RotationDays = 365,
-                NextRotation = now.AddDays(365),
-            };
-            key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
-            await records.ChangeAsync(set => PutUnlessAliasExists(set, key, now), cancel);
-        }
-
-        return state.Key(new KeyName(call.Region, state.Alias(call.Region, call.Caller.AccountId, alias)!.Key))!;
+            Service = service,
+            Policy = ManagedKeys.PolicyOf(service, call.Caller.AccountId, call.Region),
+            Description = ManagedKeys.Describe(service),
+            RotationDays = 365,
+            NextRotation = now.AddDays(365),
+        };
+        key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
+        await records.ChangeAsync(PutUnlessAliasExists, cancel);
 
         // Another request may have been faster. One commit has both: nobody could delete such a key without its alias.
-        void PutUnlessAliasExists(ChangeSet set, KeyRecord key, DateTimeOffset now)
+        void PutUnlessAliasExists(ChangeSet set)
         {
             if (set.Alias(key.Region, key.Account, alias) is null)
             {
                 set.Put(key);
                 set.Put(new AliasRecord(key.Account, key.Region, alias, key.Id, now, now));
             }
+        }
+    }
+
+    public void RequireRoomFor(KeyRecord key)
+    {
+        if (state.KeysOf(key.Region, key.Account).Count >= MaxKeys)
+        {
+            throw KmsErrors.Limit($"An account has at most {MaxKeys} keys in a region.");
         }
     }
 
@@ -94,11 +97,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
 
     private async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, bool isChosenId, CancellationToken cancel)
     {
-        if (state.KeysOf(key.Region, key.Account).Count >= MaxKeys)
-        {
-            throw KmsErrors.Limit($"An account has at most {MaxKeys} keys in a region.");
-        }
-
+        RequireRoomFor(key);
         if (isDevelopment && LocalStackTags.MaterialOf(key) is { } material)
         {
             key = key with

@@ -28,7 +28,7 @@ internal sealed class KeyDetailsFilter(KmsState kmsState, string text, string? k
         return false;
     }
 
-    public bool HasState(KeyRecord key) => keyState is null || KeyStates.Of(key, kmsState.IsAvailable(key)).ToString() == keyState;
+    public bool HasState(KeyRecord key) => keyState is null || kmsState.StateOf(key).ToString() == keyState;
 
     /// <summary>Returns all keys of an account that match, in any order. Returns null if there are too many.</summary>
     public KnownKey[]? FewMatches(string region, string account)

@@ -5,7 +5,7 @@ internal static class KeyDocument
 {
     public static JsonObject Of(KeyRecord key, KmsState state)
     {
-        var keyState = KeyStates.Of(key, state.IsAvailable(key));
+        var keyState = state.StateOf(key);
         var document = new JsonObject
         {
             ["AWSAccountId"] = key.Account,
@@ -27,7 +27,7 @@ internal static class KeyDocument
             ["MultiRegionConfiguration"] = key.IsMultiRegion ? Regions(key) : null,
             ["CurrentKeyMaterialId"] = key.Spec == KeyKinds.Symmetric ? key.ShownId(key.Current) : null,
             ["CustomKeyStoreId"] = key.Store,
-            ["CloudHsmClusterId"] = key.Store is null ? null : state.Store(new KeyName(key.Region, key.Store))?.Cluster?.Id,
+            ["CloudHsmClusterId"] = key.Store is null ? null : state.Store(key.StorePlace)?.Cluster?.Id,
             ["XksKeyConfiguration"] = key.ExternalKey is null ? null : new JsonObject { ["Id"] = key.ExternalKey },
         };
         if (key.Origin == KeyRecord.Imported && key.Current is { IsThere: true })

@@ -13,7 +13,7 @@ internal sealed class KeyReading(KmsState state, KeyAccess access, LastUses uses
         if (service is not null && state.Alias(call.Region, call.Caller.AccountId, ManagedKeys.AliasOf(service)) is null)
         {
             call.Rights.Require("kms:DescribeKey", AliasRecord.ArnOf(call.Region, call.Caller.AccountId, ManagedKeys.AliasOf(service)));
-            await creation.ManagedAsync(call, service, cancel);
+            await creation.CreateManagedAsync(call, service, cancel);
         }
 
         return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(access.Require(call).Record, state) };

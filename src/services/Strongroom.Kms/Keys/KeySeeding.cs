@@ -156,13 +156,14 @@ internal sealed class KeySeeding(
 
     private void CheckLimitAndConflicts(KeyRecord key, bool isNew)
     {
-        if (isNew && State.KeysOf(key.Region, key.Account).Count >= KeyCreation.MaxKeys)
+        if (isNew)
         {
-            throw KmsErrors.Limit($"An account has at most {KeyCreation.MaxKeys} keys in a region.");
+            creation.RequireRoomFor(key);
+            return;
         }
 
         // The seed's materials must be the key's first ones, in the same order. Rotations add materials at the end.
-        var old = isNew ? key : State.Written(key.Name) ?? throw KmsErrors.Invalid($"The KMS has this id without a replica in {key.Region}.");
+        var old = State.Written(key.Name) ?? throw KmsErrors.Invalid($"The KMS has this id without a replica in {key.Region}.");
         var oldIds = old.Materials.Take(key.Materials.Length).Select(material => material.Id);
         var hasSameMaterials = key.Materials.Select(material => material.Id).SequenceEqual(oldIds);
         if ((old.Account, old.Spec, old.Usage) != (key.Account, key.Spec, key.Usage) || !hasSameMaterials)

@@ -24,7 +24,7 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
         var hasState = !call.Input.ContainsKey("KeyState") || (search.HasState(key.Record) && May("DescribeKey", key));
         return hasState && HasText(search, key) && (!OnlyUsable || IsUsable());
 
-        bool IsUsable() => StateOf(key) == KeyState.Enabled && UsesOf(key).Any();
+        bool IsUsable() => state.StateOf(key.Record) == KeyState.Enabled && UsesOf(key).Any();
     }
 
     /// <summary>Returns the first alias, or else key/ID. So keys with an alias are sorted first.</summary>
@@ -34,7 +34,7 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
     {
         return column switch
         {
-            "State" => SortBy(key => May("DescribeKey", key) ? StateOf(key).ToString() : null, StringComparer.Ordinal),
+            "State" => SortBy(key => May("DescribeKey", key) ? state.StateOf(key.Record).ToString() : null, StringComparer.Ordinal),
             "Type" => SortBy(key => May("DescribeKey", key) ? key.Record.Usage + key.Record.Spec : null, StringComparer.Ordinal),
             "LastUsed" => SortBy(key => uses.Of(state, key.Record.Name) is { } use && May("GetKeyLastUsage", key) ? use.Time : default),
             "Rotation" => SortBy(key => key.Record.RotationDays is { } days && May("GetKeyRotationStatus", key) ? days : 0),
@@ -72,8 +72,6 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
         || (SeesAliases && state.AliasesOf(key.Record.Name) is { Count: > 0 } aliases && aliases.Any(search.IsIn))
         || (search.IsIn(key.Record.Description) && May("DescribeKey", key))
         || (search.IsInTags(key.Record) && May("ListResourceTags", key));
-
-    private KeyState StateOf(KnownKey key) => KeyStates.Of(key.Record, state.IsAvailable(key.Record));
 
     // Returns the operations that the caller may use, from any address: its programs may not run beside the browser.
     private IEnumerable<string> UsesOf(KnownKey key) =>

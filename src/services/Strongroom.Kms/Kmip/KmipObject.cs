@@ -45,7 +45,7 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
     {
         var attributes = AttributeSet.Read(Attributes);
         var types = (attributes.Type, AttributeSet.Read(other.Attributes).Type);
-        var links = attributes.Values(KmipTag.Link).Select(link => link.Find(KmipTag.LinkedObjectIdentifier, null));
+        var links = attributes.Values(KmipTag.Link).Select(link => link.Find(KmipTag.LinkedObjectIdentifier));
         return types is (ObjectType.PublicKey, ObjectType.PrivateKey) or (ObjectType.PrivateKey, ObjectType.PublicKey)
             && (Created == other.Created || links.Any(link => link?.Text == other.Identifier));
     }

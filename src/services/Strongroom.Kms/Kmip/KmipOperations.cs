@@ -89,7 +89,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
     private async Task<Ttlv[]> GetAsync(KmipCall call, CancellationToken cancel)
     {
         var attributes = call.ReadAttributes();
-        var wrapping = call.Payload.Find(KmipTag.KeyWrappingSpecification, null) is { } wanted ? new KeyWrapping(wanted) : null;
+        var wrapping = call.Payload.Find(KmipTag.KeyWrappingSpecification) is { } wanted ? new KeyWrapping(wanted) : null;
         attributes.RequireExportable(isWrapped: wrapping is not null);
         var content = ObjectContent.Export(await encryption.OpenAsync(call, call.Target!, cancel), attributes, call.Request);
         if (wrapping is not null)
@@ -140,7 +140,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
         {
             var changed = attributes.Change(call.Request, call.Now);
             call.Call.Input["attributeName"] = changed.Name;
-            var isKmip1 = call.Request.Version < 20; // Only its responses repeat the attribute.
+            var isKmip1 = call.Request.Version < Versions.V2_0; // Only its responses repeat the attribute.
             fields = Respond(call, [call.Id, isKmip1 ? changed.Write(call.Request.Version) : null]).Items;
         }
     }

@@ -17,7 +17,7 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
     public async Task<Ttlv?[]> CreateAsync(KmipCall call, CancellationToken cancel)
     {
         var id = NewId();
-        var type = call.Payload.Require(KmipTag.ObjectType, null).Choice<ObjectType>();
+        var type = call.Payload.Require(KmipTag.ObjectType).Choice<ObjectType>();
         var attributes = Merge(new(), type, await ReadAsync(call, [TemplateAttribute, Attributes], cancel));
         var isGenerated = call.Request.Operation == Operation.Create;
         var content = isGenerated ? await GenerateAsync(call, id, attributes, cancel) : ObjectContent.Read(ObjectContent.In(call.Payload, type), attributes);
@@ -46,8 +46,8 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         call.Call.IsAbout(call.Client.Place.ArnOf(id));
         if (payload.Choice<WrapType>(KeyWrapType) != WrapType.AsRegistered && ObjectContent.IsWrapped(content))
         {
-            payload.Require(KeyWrapType, type: null); // The request must say that the key is to be unwrapped.
-            var wrapping = new KeyWrapping(content.Require(KeyBlock, null).Require(KeyWrappingData, null));
+            payload.Require(KeyWrapType); // The request must say that the key is to be unwrapped.
+            var wrapping = new KeyWrapping(content.Require(KeyBlock).Require(KeyWrappingData));
             var key = await encryption.OpenWrappingKeyAsync(call, index, wrapping.KeyId, cancel);
             content = wrapping.Unwrap(content, key.Attributes, key.Content, call.Request.Batch);
         }
@@ -107,9 +107,9 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
 
         AttributeSet Inherit(AttributeSet old)
         {
-            if (old.Values(Link).FirstOrDefault(link => link.Find(KmipTag.LinkType, null)?.Number == (int)LinkType.Replacement) is { } earlier)
+            if (old.Values(Link).FirstOrDefault(link => link.Find(KmipTag.LinkType)?.Number == (int)LinkType.Replacement) is { } earlier)
             {
-                throw Refusals.Of(Reason.IllegalOperation, $"The key was already replaced by {earlier.Find(LinkedObjectIdentifier, null)?.Text}.");
+                throw Refusals.Of(Reason.IllegalOperation, $"The key was already replaced by {earlier.Find(LinkedObjectIdentifier)?.Text}.");
             }
 
             return Merge(old.Inherit(call.Payload.Find(Offset, ItemType.Interval)?.Number, call.Now), old.Type, given);

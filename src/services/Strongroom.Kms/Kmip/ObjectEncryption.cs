@@ -16,11 +16,7 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     // A data key encrypts only one message.
     private static readonly byte[] Nonce = new byte[Aead.NonceSize];
 
-    public static EncryptionContext ContextOf(KmipScope scope, string id)
-    {
-        var entries = new JsonObject { ["kmip:scope"] = scope.Name, ["kmip:object"] = id };
-        return EncryptionContext.Read(new JsonObject { ["EncryptionContext"] = entries });
-    }
+    public static EncryptionContext ContextOf(KmipScope scope, string id) => EncryptionContext.Of(new() { ["kmip:scope"] = scope.Name, ["kmip:object"] = id });
 
     public async Task<ReadOnlyMemory<byte>> GenerateAsync(KmipCall call, string id, int length, CancellationToken cancel)
     {

@@ -91,10 +91,6 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         }
     }
 
-    /// <summary>Returns the writes that copy the cluster's setting into the records.</summary>
-    public static RecordWrite[] Follow(RecordSet records, bool isRequired) =>
-        records.WritesTo(Setting.Write(records, RightsGain.SettingName, isRequired ? "on" : null));
-
     // An empty operation only asks for the setting. IsRequired is null if no HSM gives an answer.
     private async Task<(bool? IsRequired, string? Refusal)> AskAsync(string operation, CancellationToken cancel)
     {

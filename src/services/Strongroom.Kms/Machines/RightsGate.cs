@@ -47,11 +47,14 @@ internal sealed class RightsGate(RecordStore store, RightsApproval rights, OwnEv
     /// <summary>Copies the cluster's setting into the records.</summary>
     public async Task FollowSettingAsync(CancellationToken cancel)
     {
-        if (
-            store.State.Deployment is { Head.Stage: DeploymentStage.Complete } stored
-            && await rights.IsRequiredAsync(cancel) is { } isRequired
-            && RightsApproval.Follow(stored.Records, isRequired) is [_, ..] writes
-        )
+        var stored = store.State.Deployment;
+        if (stored.Head?.Stage != DeploymentStage.Complete || await rights.IsRequiredAsync(cancel) is not { } isRequired)
+        {
+            return;
+        }
+
+        var writes = stored.Records.WritesTo(Setting.Write(stored.Records, RightsGain.SettingName, isRequired ? "on" : null));
+        if (writes is not [])
         {
             await new DeploymentWriter(store).CommitAsync(stored, writes, cancel);
         }

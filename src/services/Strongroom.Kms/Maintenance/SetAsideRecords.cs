@@ -22,20 +22,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
     /// <summary>The file with the entries that are not committed yet. Backups contain it.</summary>
     public string PendingFile { get; } = Path.Combine(folder, "records", "set-aside");
 
-    private string[] Pending
-    {
-        get
-        {
-            try
-            {
-                return File.Exists(PendingFile) ? File.ReadAllText(PendingFile).Split('\n', StringSplitOptions.RemoveEmptyEntries) : [];
-            }
-            catch (FileNotFoundException)
-            {
-                return []; // The entries have just been committed.
-            }
-        }
-    }
+    private string[] Pending => DamagedRecords.ReadIfPresent(PendingFile)?.Split('\n', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     // Until the import, servers of release 0.1 may use the store, and each machine keeps its file.
     private bool IsShared => records?.Local.Revision > 0;

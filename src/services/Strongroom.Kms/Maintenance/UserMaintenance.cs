@@ -99,7 +99,7 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
         new(
             view.Key.Arn,
             [.. view.Aliases],
-            KeyStates.Of(view.Key.Record, records.State.IsAvailable(view.Key.Record)).ToString(),
+            records.State.StateOf(view.Key.Record).ToString(),
             [.. permissions.Select(entry => entry.Operation).Distinct()],
             [.. permissions.Select(entry => entry.Through).Distinct()],
             string.Join("; ", permissions.Select(entry => entry.Conditions).Where(words => words.Length > 0).Distinct())

@@ -21,7 +21,7 @@ public sealed class DamagedRecords(string folder)
     private readonly string _approval = Path.Combine(folder, "records", "damaged.approval");
 
     /// <summary>The damaged records that the KMS has found, in the format of <see cref="Acceptance.Damaged"/>; null if there are none.</summary>
-    public string? Found => Read(_found);
+    public string? Found => ReadIfPresent(_found);
 
     /// <summary>Returns the statement that admins approve, in one line.</summary>
     /// <param name="what">The beginning of the statement.</param>
@@ -77,7 +77,7 @@ public sealed class DamagedRecords(string folder)
         File.Delete(_found);
     }
 
-    private static string? Read(string file)
+    internal static string? ReadIfPresent(string file)
     {
         try
         {
@@ -85,7 +85,7 @@ public sealed class DamagedRecords(string folder)
         }
         catch (FileNotFoundException)
         {
-            return null; // The repair has just ended.
+            return null; // A repair has just deleted it.
         }
     }
 }

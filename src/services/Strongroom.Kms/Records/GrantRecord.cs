@@ -32,6 +32,10 @@ internal sealed record GrantRecord(string Region, string Key, string Id, string 
     /// <summary>The encryption context must contain all of these entries.</summary>
     public Dictionary<string, string>? ContextSubset { get; init; }
 
+    /// <summary>The entries of its constraint of either kind; null if it has none.</summary>
+    [JsonIgnore]
+    public Dictionary<string, string>? RequiredContext => ContextEquals ?? ContextSubset;
+
     [JsonIgnore]
     public KeyName KeyName => new(Region, Key);
 

@@ -62,7 +62,7 @@ internal sealed record KeyGrants(
 
         // A grant is indexed under only one of its required entries: the one that sorts first.
         public static Subject Of(GrantRecord grant) =>
-            (grant.ContextEquals ?? grant.ContextSubset) is { Count: > 0 } wanted
+            grant.RequiredContext is { Count: > 0 } wanted
                 ? wanted.Select(entry => new Subject(grant.Grantee, entry)).MinBy(subject => (subject.Name, subject.Value), ByNameAndValue)
                 : new Subject(grant.Grantee);
 

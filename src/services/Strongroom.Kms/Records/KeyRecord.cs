@@ -91,6 +91,10 @@ internal sealed record KeyRecord
     [JsonIgnore]
     public KeyName Name => new(Region, Id);
 
+    /// <summary>Only for a key that has a <see cref="Store"/>.</summary>
+    [JsonIgnore]
+    public KeyName StorePlace => new(Region, Store!);
+
     [JsonIgnore]
     public string Arn => ArnIn(Region);
 

@@ -31,7 +31,7 @@ internal sealed record KeyStoreRecord(string Account, string Region, string Id, 
     public string Path => PathOf(Place);
 
     [JsonIgnore]
-    public string Type => Cluster is null ? "EXTERNAL_KEY_STORE" : "AWS_CLOUDHSM";
+    public string Type => Cluster is null ? KeyRecord.BehindProxy : KeyRecord.InCluster;
 
     public static string PathOf(KeyName name) => $"stores/{name.Region}/{name.Id}";
 

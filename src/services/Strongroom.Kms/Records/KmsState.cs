@@ -68,7 +68,9 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
     public KeyStoreRecord? Store(KeyName name) => _stores.GetValueOrDefault(name);
 
     /// <summary>Whether the key store that has the key is connected. The KMS's own HSMs always count as connected.</summary>
-    public bool IsAvailable(KeyRecord key) => key.Store is null || Store(new KeyName(key.Region, key.Store))?.State == KeyStoreRecord.Connected;
+    public bool IsAvailable(KeyRecord key) => key.Store is null || Store(key.StorePlace)?.State == KeyStoreRecord.Connected;
+
+    public KeyState StateOf(KeyRecord key) => KeyStates.Of(key, IsAvailable(key));
 
     public ImmutableSortedSet<string> AliasesOf(KeyName key) => _aliasesOfKeys.GetValueOrDefault(key, NoAliases);
 

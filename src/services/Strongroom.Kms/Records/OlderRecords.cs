@@ -44,16 +44,12 @@ public sealed class OlderRecords(string folder)
     }
 
     /// <summary>Returns the statement that admins approve. It covers both heads, so the approval is not valid for another history.</summary>
-    public static string StatementOf(Acceptance asked)
-    {
-        ArgumentNullException.ThrowIfNull(asked);
-        return $"accept the older KMS records at sequence {asked.Head.Sequence}, SHA-256 {Convert.ToHexStringLower(SHA256.HashData(asked.Encode()))}";
-    }
+    public static string StatementOf(Acceptance asked) =>
+        $"accept the older KMS records at sequence {asked.Head.Sequence}, SHA-256 {Convert.ToHexStringLower(SHA256.HashData(asked.Encode()))}";
 
     /// <summary>Explains why the KMS does not serve these records.</summary>
     public static string Describe(Acceptance asked)
     {
-        ArgumentNullException.ThrowIfNull(asked);
         if (asked.IsOfBackup)
         {
             return "the anchor is missing or can't be decrypted, so its records may be an older copy";

@@ -10,9 +10,11 @@ using Strongroom.Store.Sqlite;
 namespace Strongroom.Kms.Records;
 
 /// <summary>Opens or creates the KMS's records, and carries out the admins' decisions about older or damaged ones.</summary>
-/// <param name="folder">The absolute path of the records' folder.</param>
+/// <param name="folder">The absolute path of the records' folder. Nothing else may use its files.</param>
 /// <param name="shared">Where the records are, if they are not in the folder.</param>
-/// <param name="reachedEpoch">The epoch that the records have reached, as the HSMs know it.</param>
+/// <param name="reachedEpoch">The epoch that the records have reached, as the HSMs know it. An earlier head counts as an older copy.</param>
+/// <param name="anchorKey">The key of the anchor, which only this server has. It is copied.</param>
+/// <param name="anchorCopy">See <see cref="KmsSetup.AnchorCopy"/>. Null: there is no copy.</param>
 internal sealed class RecordOpening(
     string folder,
     SharedRecords? shared,
@@ -36,8 +38,9 @@ internal sealed class RecordOpening(
     public WitnessedHead[] Witnessed { get; init; } = [];
 
     /// <exception cref="StoreException">The records are damaged, belong to another cluster, or were replaced by an older copy.</exception>
-    public async Task<SealedStore> OpenAsync(KmsState state, CancellationToken cancel)
+    public async Task<RecordStore> OpenAsync(CancellationToken cancel)
     {
+        var state = new KmsState(time);
         await (shared is null ? CreateOwnAsync(cancel) : CreateSharedAsync(shared, cancel));
         var accepted = _older.Accepted(keys);
         var opened = await VerifyAsync(state, accepted, cancel);
@@ -83,7 +86,7 @@ internal sealed class RecordOpening(
 
             _older.End();
             WriteHadRecordsFile();
-            return opened;
+            return new RecordStore(keys, opened, state, isShared: shared is not null);
         }
         catch
         {

@@ -1,4 +1,3 @@
-using Strongroom.Crypto;
 using Strongroom.Files;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
@@ -14,38 +13,29 @@ namespace Strongroom.Kms.Records;
 /// Several servers can share the records. Then a server answers calls only if it has applied a reading of the records that began less
 /// than a second ago. So when one server withdraws access, all servers refuse it within a second.
 /// </summary>
-internal sealed class RecordStore : IAsyncDisposable
+/// <param name="keys">The keys that seal the records. The caller remains their owner.</param>
+/// <param name="store">From <see cref="RecordOpening"/>. It is disposed together with this object.</param>
+internal sealed class RecordStore(ClusterKeys keys, SealedStore store, KmsState state, bool isShared) : IAsyncDisposable
 {
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
 
     // Enough for etcd to elect a leader.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
-    private readonly Freshness _freshness;
-    private readonly ClusterKeys _keys;
-    private readonly SealedStore _store;
+    private readonly Freshness _freshness = new(store, BootClock.System);
 
     // There are enough locks that changes of different subjects seldom wait for each other.
     private readonly SemaphoreSlim[] _subjectLocks = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1, 1))];
 
-    private RecordStore(ClusterKeys keys, SealedStore store, KmsState state, bool isShared)
-    {
-        _keys = keys;
-        _store = store;
-        _freshness = new(store, BootClock.System);
-        State = state;
-        IsShared = isShared;
-    }
-
-    public KmsState State { get; }
+    public KmsState State => state;
 
     /// <summary>The epoch of the metadata key that encrypts the head.</summary>
-    public ulong Epoch => _store.Position.Epoch;
+    public ulong Epoch => store.Position.Epoch;
 
     /// <summary>The sequence of the newest commit that is applied.</summary>
-    public ulong Sequence => _store.Position.Sequence;
+    public ulong Sequence => store.Position.Sequence;
 
-    public HeadId NewestHead => _store.NewestId;
+    public HeadId NewestHead => store.NewestId;
 
     /// <summary>
     /// The oldest epoch of which key material is still written. Material that was sealed in an earlier epoch is refused, because the HSMs
@@ -67,73 +57,53 @@ internal sealed class RecordStore : IAsyncDisposable
     public Func<bool> NeedsShortStatements { get; set; } = () => false;
 
     /// <summary>Whether other servers change the records too.</summary>
-    public bool IsShared { get; }
+    public bool IsShared => isShared;
 
     /// <summary>Completes with the cause when the store stops permanently.</summary>
-    public Task<StoreException> Stopped => _store.Stopped;
-
-    /// <summary>Opens the records in a folder, or creates them.</summary>
-    /// <param name="folder">The absolute path of the folder. Nothing else may use its files.</param>
-    /// <param name="shared">Where the records are, if they are not in the folder.</param>
-    /// <param name="keys">The keys that seal the records. The caller remains their owner.</param>
-    /// <param name="reachedEpoch">Records with a head of an earlier epoch count as an older copy.</param>
-    /// <param name="anchorKey">The key of the anchor, which only this server has. It is copied.</param>
-    /// <param name="anchorCopy">See <see cref="KmsSetup.AnchorCopy"/>. Null: there is no copy.</param>
-    /// <exception cref="StoreException">The records are damaged, belong to another cluster, or were replaced by an older copy.</exception>
-    public static async Task<RecordStore> OpenAsync(
-        string folder,
-        SharedRecords? shared,
-        ClusterKeys keys,
-        ulong reachedEpoch,
-        SecretBuffer anchorKey,
-        string? anchorCopy,
-        TimeProvider time,
-        CancellationToken cancel,
-        WitnessedHead[]? witnessed = null
-    )
-    {
-        var state = new KmsState(time);
-        var opening = new RecordOpening(folder, shared, keys, reachedEpoch, anchorKey, anchorCopy, time) { Witnessed = witnessed ?? [] };
-        var opened = await opening.OpenAsync(state, cancel);
-        return new RecordStore(keys, opened, state, isShared: shared is not null);
-    }
+    public Task<StoreException> Stopped => store.Stopped;
 
     /// <summary>Encrypts the head and the next batch of records under the newest key.</summary>
     /// <returns>The number of records that are still encrypted under older keys.</returns>
     /// <exception cref="StoreException">The records can't be written, or some are damaged.</exception>
     public async Task<int> ResealAsync(CancellationToken cancel)
     {
-        while (Epoch < _keys.CurrentEpoch)
+        while (Epoch < keys.CurrentEpoch)
         {
-            await _store.Resealer.ResealHeadAsync(cancel);
+            await store.Resealer.ResealHeadAsync(cancel);
         }
 
         var epoch = Epoch;
-        var continues = await _store.Resealer.ResealBatchAsync(cancel);
+        var continues = await store.Resealer.ResealBatchAsync(cancel);
 
         // Another server may have re-encrypted the last records.
-        await _store.LookAsync();
-        var left = _store.Resealer.CountBefore(epoch);
+        await store.LookAsync();
+        var left = store.Resealer.CountBefore(epoch);
         return continues || left == 0
             ? left
             : throw new StoreException($"{left} records were not re-encrypted. If this lasts, restart the KMS to check them for damage");
     }
 
     /// <inheritdoc cref="SealedStore.Excludes"/>
-    public bool Excludes(HeadId head) => _store.Excludes(head);
+    public bool Excludes(HeadId head) => store.Excludes(head);
 
     /// <inheritdoc cref="SealedStore.Lacks"/>
-    public bool Lacks(WitnessedHead seen) => _store.Lacks(seen);
+    public bool Lacks(WitnessedHead seen) => store.Lacks(seen);
 
-    /// <summary>Whether admins of the cluster have approved a repair; see <see cref="RepairApproval"/>.</summary>
-    public bool IsApproved(string statement, ReadOnlySpan<byte> approval) => RepairApproval.IsRight(_keys, statement, approval);
+    /// <summary>Throws unless admins of the cluster have approved a repair; see <see cref="RepairApproval"/>.</summary>
+    public void RequireApproval(string statement, ReadOnlySpan<byte> approval)
+    {
+        if (!RepairApproval.IsRight(keys, statement, approval))
+        {
+            throw new AwsException("AccessDeniedException", $"The cluster's admins have not approved this: {statement}.");
+        }
+    }
 
     /// <summary>Returns a proof that an approved operation has begun. All servers compute the same one.</summary>
-    public byte[] ProofOfStart(string operation) => RepairApproval.Make(_keys, $"continue: {operation}");
+    public byte[] ProofOfStart(string operation) => RepairApproval.Make(keys, $"continue: {operation}");
 
     /// <summary>Opens a sealed record from another copy of these records.</summary>
     /// <exception cref="StoreException">The content is not such a record, or was changed.</exception>
-    public ReadOnlyMemory<byte> Open(string path, ReadOnlyMemory<byte> sealedRecord) => SealedStore.Open(_keys, path, sealedRecord);
+    public ReadOnlyMemory<byte> Open(string path, ReadOnlyMemory<byte> sealedRecord) => SealedStore.Open(keys, path, sealedRecord);
 
     /// <summary>Ensures that the state is new enough to answer calls.</summary>
     /// <exception cref="AwsException">The records can't be read now.</exception>
@@ -175,7 +145,7 @@ internal sealed class RecordStore : IAsyncDisposable
         await RequirePermission(cancel);
         try
         {
-            var result = await _store.Committer.CommitAsync(view => Propose(change, new ChangeSet(State, view, OldestEpoch)), cancel);
+            var result = await store.Committer.CommitAsync(view => Propose(change, new ChangeSet(State, view, OldestEpoch)), cancel);
             return result switch
             {
                 { Value.Refusal: { } refusal } => throw refusal,
@@ -209,7 +179,7 @@ internal sealed class RecordStore : IAsyncDisposable
     public Task ChangeUnderLockAsync(string subject, Action<ChangeSet> change, CancellationToken cancel) =>
         ChangeUnderLockAsync(subject, AsFunction(change), cancel);
 
-    public ValueTask DisposeAsync() => _store.DisposeAsync();
+    public ValueTask DisposeAsync() => store.DisposeAsync();
 
     private static Func<ChangeSet, bool> AsFunction(Action<ChangeSet> change) =>
         set =>

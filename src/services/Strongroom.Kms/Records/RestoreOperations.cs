@@ -31,11 +31,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
             return answer;
         }
 
-        if (!kmsStore.IsApproved(statement, approval))
-        {
-            throw new AwsException("AccessDeniedException", $"The cluster's admins have not approved this: {statement}.");
-        }
-
+        kmsStore.RequireApproval(statement, approval);
         var records = new List<object>();
         foreach (var (path, content) in given)
         {
@@ -96,24 +92,23 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
             return key;
         }
 
-        Material[] withTokens = [.. key.Materials.Where(material => material.IsThere)];
-        var renewed = await fleet.RenewAsync([.. withTokens.Select(material => new WireKeyToken(key.Id, material.Token))], cancel);
-        for (var i = 0; i < withTokens.Length; i++)
+        Material[] materials = [.. key.Materials];
+        int[] withTokens = [.. Enumerable.Range(0, materials.Length).Where(at => materials[at].IsThere)];
+        var renewed = await fleet.RenewAsync([.. withTokens.Select(at => new WireKeyToken(key.Id, materials[at].Token))], cancel);
+        foreach (var (index, at) in withTokens.Index())
         {
-            if (renewed[i].Token.IsEmpty)
+            if (renewed[index].Token.IsEmpty)
             {
-                throw new AwsException("KMSInvalidStateException", $"{key.Arn} can't be restored: {renewed[i].Cause}.");
+                throw new AwsException("KMSInvalidStateException", $"{key.Arn} can't be restored: {renewed[index].Cause}.");
             }
+
+            materials[at] = materials[at] with { Token = renewed[index].Token.ToArray() };
         }
 
-        var materials = Array.ConvertAll(key.Materials, WithNewToken);
-        return key with { Materials = materials };
-
-        Material WithNewToken(Material material)
+        return key with
         {
-            var index = Array.IndexOf(withTokens, material);
-            return index >= 0 ? material with { Token = renewed[index].Token.ToArray() } : material;
-        }
+            Materials = materials,
+        };
     }
 
     // Returns a warning, or null. An object that has already returned stays as it is, so an interrupted repair can be repeated.

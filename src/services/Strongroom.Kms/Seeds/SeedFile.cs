@@ -1,8 +1,6 @@
 using System.Security.Cryptography;
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using Strongroom.Aws.Policies;
-using Strongroom.Files;
 using Strongroom.Kms.Access;
 
 namespace Strongroom.Kms.Seeds;
@@ -14,23 +12,6 @@ namespace Strongroom.Kms.Seeds;
 public sealed record SeedFile(SeedKey[] Keys)
 {
     private const int MaxKeys = 1000;
-
-    /// <exception cref="FormatException">The text is not a valid seed file. The message says what is wrong.</exception>
-    public static SeedFile Parse(string json)
-    {
-        SeedFile file;
-        try
-        {
-            file = SavedJson.Parse(json, SeedJson.Default.SeedFile) ?? throw new FormatException("It is empty.");
-        }
-        catch (JsonException malformed)
-        {
-            throw new FormatException($"It is not a seed file: {malformed.Message}", malformed);
-        }
-
-        file.Check();
-        return file;
-    }
 
     /// <exception cref="FormatException">A key is not valid. The message says what is wrong.</exception>
     public void Check()

@@ -1,4 +1,4 @@
-using System.Globalization;
+using Strongroom.Aws.Logging;
 using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Machines;
 using Strongroom.Trail;
@@ -27,7 +27,7 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
     /// <param name="store">Returns whether it has stored them.</param>
     public async Task<bool> GiveRightsAsync(string rights, Func<Task<bool>> store)
     {
-        var logged = Aws.Logging.CallLog.EventOf("Strongroom", "AwsServiceEvent", "GiveRights", new() { ["rights"] = rights }, time.GetUtcNow());
+        var logged = CallLog.EventOf("Strongroom", "AwsServiceEvent", "GiveRights", new() { ["rights"] = rights }, time.GetUtcNow());
         logged["eventSource"] = "iam.amazonaws.com";
         using var place = Promise(JsonText.Bytes(logged).Length + MaxEventLength);
         bool? isStored = null; // Stays null if storing throws. Then the outcome is unknown.
@@ -79,9 +79,9 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
         };
         var logged = new JsonObject
         {
-            ["eventVersion"] = Aws.Logging.CallLog.Version,
+            ["eventVersion"] = CallLog.Version,
             ["userIdentity"] = new JsonObject { ["accountId"] = subject.Account, ["invokedBy"] = Service },
-            ["eventTime"] = time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture),
+            ["eventTime"] = EventWriter.TimeText(time.GetUtcNow()),
             ["eventSource"] = "kms.amazonaws.com",
             ["eventName"] = name,
             ["awsRegion"] = subject.Region,

@@ -117,16 +117,15 @@ public sealed class MetadataRotationTests : IAsyncLifetime
         {
             using var anchorKey = SecretBuffer.CopyOf(new byte[32]);
             var place = new SharedRecords(new SqliteStoreKind(), Database);
-            await using var records = await RecordStore.OpenAsync(
+            await using var records = await new RecordOpening(
                 _folder.File("own/records"),
                 place,
                 known.Keys,
                 0,
                 anchorKey,
                 null,
-                TimeProvider.System,
-                Cancel
-            );
+                TimeProvider.System
+            ).OpenAsync(Cancel);
             await records.ChangeAsync(
                 set =>
                 {

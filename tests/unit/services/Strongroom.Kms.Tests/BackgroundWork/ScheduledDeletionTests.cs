@@ -54,14 +54,7 @@ public sealed class ScheduledDeletionTests : IAsyncLifetime
         epochs.Add(1, SecretBuffer.Random(ClusterKeys.KeyLength));
         using var sealer = new Sealer(epochs, "key token");
         await using (
-            var store = await RecordStore.OpenAsync(
-                Path.Combine(folder, "records"),
-                null,
-                epochs,
-                reachedEpoch: 0,
-                anchorKey,
-                null,
-                TimeProvider.System,
+            var store = await new RecordOpening(Path.Combine(folder, "records"), null, epochs, reachedEpoch: 0, anchorKey, null, TimeProvider.System).OpenAsync(
                 Cancel
             )
         )

@@ -195,6 +195,6 @@ public sealed class WithdrawalsTests : IDisposable
     {
         var records = _folder.File($"{name}/records");
         var anchorCopy = _folder.File($"{name}-anchor");
-        return RecordStore.OpenAsync(records, null, _keys, 0, _anchorKey, anchorCopy, TimeProvider.System, Cancel);
+        return new RecordOpening(records, null, _keys, 0, _anchorKey, anchorCopy, TimeProvider.System).OpenAsync(Cancel);
     }
 }

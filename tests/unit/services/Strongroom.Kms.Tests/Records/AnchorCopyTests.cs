@@ -90,7 +90,7 @@ public sealed class AnchorCopyTests : IDisposable
     }
 
     private Task<RecordStore> OpenAsync() =>
-        RecordStore.OpenAsync(_folder.File("kms/records"), null, _keys, 0, _anchorKey, AnchorCopy, TimeProvider.System, Cancel);
+        new RecordOpening(_folder.File("kms/records"), null, _keys, 0, _anchorKey, AnchorCopy, TimeProvider.System).OpenAsync(Cancel);
 
     private async Task ChangeAsync()
     {

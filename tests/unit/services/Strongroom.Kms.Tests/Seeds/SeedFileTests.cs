@@ -1,3 +1,5 @@
+using System.Text.Json;
+using Strongroom.Files;
 using Strongroom.Kms.Seeds;
 
 namespace Strongroom.Kms.Tests.Seeds;
@@ -16,5 +18,17 @@ public sealed class SeedFileTests
     [InlineData("""{"keys":[{"id":"11111111-2222-4333-8444-555555555555","material":"00","account":"1"}]}""", "12 digits")]
     [InlineData("""{"keys":[{"id":"11111111-2222-4333-8444-555555555555","material":"00","region":"here"}]}""", "eu-west-1")]
     public void Invalid_seed_file_is_refused_with_the_cause(string json, string cause) =>
-        Assert.Contains(cause, Assert.Throws<FormatException>(() => SeedFile.Parse(json)).Message, StringComparison.Ordinal);
+        Assert.Contains(cause, Assert.Throws<FormatException>(() => Check(json)).Message, StringComparison.Ordinal);
+
+    private static void Check(string json)
+    {
+        try
+        {
+            SavedJson.Parse(json, SeedJson.Default.SeedFile)!.Check();
+        }
+        catch (JsonException malformed)
+        {
+            throw new FormatException($"It is not a seed file: {malformed.Message}", malformed);
+        }
+    }
 }
