@@ -25,10 +25,17 @@ public sealed class PostQuantumKey(ObjectClass objectClass, PostQuantumParameter
     internal ReadOnlySpan<byte> Secret => secret is null ? throw new InvalidOperationException("A public key has no secret.") : secret.Span;
 
     /// <summary>Returns the parameter set with this number in CKA_PARAMETER_SET for a key type, or null.</summary>
-    public static PostQuantumParameterSet? FindSet(KeyType type, ulong number)
+    public static PostQuantumParameterSet? FindSet(KeyType type, ulong number) => SetsOf(type).FirstOrDefault(set => set.Number == number);
+
+    internal static IEnumerable<PostQuantumParameterSet> SetsOf(KeyType type) => type == KeyType.MlDsa ? MlDsaParameterSet.All : MlKemParameterSet.All;
+
+    /// <summary>Generates a private key from a random seed, and tests it.</summary>
+    internal static PostQuantumKey Generate(PostQuantumParameterSet set)
     {
-        IEnumerable<PostQuantumParameterSet> sets = type == KeyType.MlDsa ? MlDsaParameterSet.All : MlKemParameterSet.All;
-        return sets.FirstOrDefault(set => set.Number == number);
+        using SecretBuffer seed = SecretBuffer.Random(set.SeedSize);
+        byte[] publicKey = set.PublicKeyOf(seed.Span)!;
+        PairwiseConsistency.Test(set, seed.Span, publicKey);
+        return new PostQuantumKey(ObjectClass.PrivateKey, set, publicKey, seed.Move());
     }
 
     public override SecretBuffer Encode()

@@ -42,7 +42,7 @@ internal static class PostQuantumPkcs8
             var info = ReadSequence(encoded, out var trailing);
             AsnDecoder.ReadIntegerBytes(info, AsnEncodingRules.DER, out var versionLength);
             var algorithm = ReadSequence(info[versionLength..], out var rest).ToArray();
-            var set = Sets(type).FirstOrDefault(set => algorithm.SequenceEqual(set.Oid));
+            var set = PostQuantumKey.SetsOf(type).FirstOrDefault(set => algorithm.SequenceEqual(set.Oid));
             var key = TryReadOctets(rest, out var content, out _) ? content : default;
             return set is null || !trailing.IsEmpty ? null : ReadChoice(set, key);
         }
@@ -86,8 +86,6 @@ internal static class PostQuantumPkcs8
 
     private static bool TryReadOctets(ReadOnlySpan<byte> encoded, out ReadOnlySpan<byte> value, out int consumed, Asn1Tag? tag = null) =>
         AsnDecoder.TryReadPrimitiveOctetString(encoded, AsnEncodingRules.DER, out value, out consumed, tag);
-
-    private static IEnumerable<PostQuantumParameterSet> Sets(KeyType type) => type == KeyType.MlDsa ? MlDsaParameterSet.All : MlKemParameterSet.All;
 
     private static ReadOnlySpan<byte> ReadSequence(ReadOnlySpan<byte> encoded, out ReadOnlySpan<byte> rest)
     {

@@ -45,13 +45,5 @@ internal sealed record KeySpec(KmsKeySpec Row, ObjectClass Class, KeyType Type, 
         };
 
     private static KeySpec PostQuantum(KmsKeySpec row, KeyType type, PostQuantumParameterSet set) =>
-        Private(row, type, key => key is PostQuantumKey postQuantum && postQuantum.Set == set, () => GenerateFromSeed(set));
-
-    private static PostQuantumKey GenerateFromSeed(PostQuantumParameterSet set)
-    {
-        using SecretBuffer seed = SecretBuffer.Random(set.SeedSize);
-        byte[] publicKey = set.PublicKeyOf(seed.Span)!;
-        PairwiseConsistency.Test(set, seed.Span, publicKey);
-        return new PostQuantumKey(ObjectClass.PrivateKey, set, publicKey, seed.Move());
-    }
+        Private(row, type, key => key is PostQuantumKey postQuantum && postQuantum.Set == set, () => PostQuantumKey.Generate(set));
 }

@@ -22,7 +22,7 @@ public abstract class BlockCipherMechanism(ulong number, string name) : CipherMe
     /// <summary>Whether PKCS#7 padding is added and removed.</summary>
     protected virtual bool Pads => false;
 
-    protected sealed override bool IsPlaintextLengthValid(int length) => Pads || length % Cipher.BlockSize == 0;
+    protected sealed override bool IsPlaintextLengthValid(in MechanismCall call, int length) => Pads || length % Cipher.BlockSize == 0;
 
     protected sealed override bool IsCiphertextLengthValid(in MechanismCall call, int length) => length % Cipher.BlockSize == 0 && !(Pads && length == 0);
 
@@ -34,7 +34,7 @@ public abstract class BlockCipherMechanism(ulong number, string name) : CipherMe
             ? new OutputLength(Fixed: 0, Add: 1, Block: Cipher.BlockSize, MaxInput: 0)
             : new OutputLength(Fixed: 0, Add: 0, Block: 1, MaxInput: 0);
 
-    protected sealed override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ClusterMode mode, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
+    protected sealed override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
         output.Advance(BlockCipher.Encrypt(Cipher, key.Value, call.Iv.GetValueOrDefault().Span, Pads, data, output.Take(data.Length + 2 * Cipher.BlockSize)));
         return DrawnIv.None;

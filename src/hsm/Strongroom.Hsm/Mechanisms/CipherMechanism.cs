@@ -17,17 +17,14 @@ public abstract class CipherMechanism(ulong number, string name) : Mechanism(num
 
     protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) => objectClass == ObjectClass.SecretKey && type == KeyType;
 
-    /// <summary>Whether plaintext can have this length, in bytes.</summary>
-    protected virtual bool IsPlaintextLengthValid(int length) => true;
-
     /// <summary>Whether plaintext can have this length with this parameter, in bytes.</summary>
-    protected virtual bool IsPlaintextLengthValid(in MechanismCall call, int length) => IsPlaintextLengthValid(length);
+    protected virtual bool IsPlaintextLengthValid(in MechanismCall call, int length) => true;
 
     /// <summary>Checks a ciphertext's length in bytes. It is not secret, so a wrong one has its own refusal.</summary>
     protected virtual bool IsCiphertextLengthValid(in MechanismCall call, int length) => true;
 
     /// <summary>Encrypts a whole input, whose length was checked.</summary>
-    protected abstract DrawnIv Encrypt(in MechanismCall call, SecretKey key, ClusterMode mode, ReadOnlySpan<byte> data, IBufferWriter<byte> output);
+    protected abstract DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output);
 
     /// <summary>Decrypts a whole input, whose length was checked.</summary>
     /// <param name="output">Must be 32 bytes longer than the input.</param>
@@ -46,7 +43,7 @@ public abstract class CipherMechanism(ulong number, string name) : Mechanism(num
     {
         if (use == Use.Encrypt)
         {
-            return IsPlaintextLengthValid(call, data.Length) ? Encrypt(call, (SecretKey)key!, mode, data, output) : MechanismRefusals.DataLength;
+            return IsPlaintextLengthValid(call, data.Length) ? Encrypt(call, (SecretKey)key!, data, output) : MechanismRefusals.DataLength;
         }
 
         if (!IsCiphertextLengthValid(call, data.Length))
@@ -66,15 +63,13 @@ public abstract class CipherMechanism(ulong number, string name) : Mechanism(num
     protected sealed override Outcome<DrawnIv> WrapChecked(
         in MechanismCall call,
         KeyMaterial wrappingKey,
-        ClusterMode mode,
         ReadOnlySpan<byte> bytes,
         IBufferWriter<byte> output
-    ) => IsPlaintextLengthValid(call, bytes.Length) ? Encrypt(call, (SecretKey)wrappingKey, mode, bytes, output) : MechanismRefusals.KeyNotWrappable;
+    ) => IsPlaintextLengthValid(call, bytes.Length) ? Encrypt(call, (SecretKey)wrappingKey, bytes, output) : MechanismRefusals.KeyNotWrappable;
 
     protected sealed override Outcome<SecretBuffer> UnwrapChecked(
         in MechanismCall call,
         KeyMaterial unwrappingKey,
-        ClusterMode mode,
         ReadOnlySpan<byte> wrapped,
         KeyTarget target
     )

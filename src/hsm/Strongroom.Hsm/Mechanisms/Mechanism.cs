@@ -131,7 +131,7 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
 
         using var bytes = encoded.Value;
         var output = new ArrayBufferWriter<byte>(bytes.Length + 64);
-        var wrapped = WrapChecked(call, wrappingKey, mode, bytes.Span, output);
+        var wrapped = WrapChecked(call, wrappingKey, bytes.Span, output);
         return wrapped.IsOk ? new WrappedKey(output.WrittenMemory, wrapped.Value) : wrapped.Cause;
     }
 
@@ -144,7 +144,7 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
             return accepted.Cause;
         }
 
-        var unwrapped = UnwrapChecked(call, unwrappingKey, mode, wrapped, target);
+        var unwrapped = UnwrapChecked(call, unwrappingKey, wrapped, target);
         if (!unwrapped.IsOk)
         {
             return unwrapped.Cause;
@@ -186,7 +186,7 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
             return length.Cause;
         }
 
-        var shared = EncapsulateChecked(call, publicKey, out ciphertext);
+        var shared = EncapsulateChecked(publicKey, out ciphertext);
         return shared.IsOk ? BeginningOf(shared.Value, length.Value, target.Type) : shared.Cause;
     }
 
@@ -198,7 +198,7 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
             return length.Cause;
         }
 
-        var shared = DecapsulateChecked(call, privateKey, ciphertext);
+        var shared = DecapsulateChecked(privateKey, ciphertext);
         return shared.IsOk ? BeginningOf(shared.Value, length.Value, target.Type) : shared.Cause;
     }
 
@@ -225,43 +225,32 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
 
     protected virtual Outcome<KeyPair> GenerateKeyPairChecked(ReadOnlySpan<RawAttribute> publicTemplate, ClusterMode mode) => MechanismRefusals.NotForThisUse;
 
-    protected virtual Outcome<DrawnIv> WrapChecked(
-        in MechanismCall call,
-        KeyMaterial wrappingKey,
-        ClusterMode mode,
-        ReadOnlySpan<byte> bytes,
-        IBufferWriter<byte> output
-    ) => MechanismRefusals.NotForThisUse;
+    protected virtual Outcome<DrawnIv> WrapChecked(in MechanismCall call, KeyMaterial wrappingKey, ReadOnlySpan<byte> bytes, IBufferWriter<byte> output) =>
+        MechanismRefusals.NotForThisUse;
 
-    protected virtual Outcome<Crypto.SecretBuffer> UnwrapChecked(
-        in MechanismCall call,
-        KeyMaterial unwrappingKey,
-        ClusterMode mode,
-        ReadOnlySpan<byte> wrapped,
-        KeyTarget target
-    ) => MechanismRefusals.NotForThisUse;
+    protected virtual Outcome<SecretBuffer> UnwrapChecked(in MechanismCall call, KeyMaterial unwrappingKey, ReadOnlySpan<byte> wrapped, KeyTarget target) =>
+        MechanismRefusals.NotForThisUse;
 
     /// <summary>Returns the default length of a derived key; null if the template must contain the length.</summary>
     protected virtual int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) => null;
 
     /// <summary>Derives a key of exactly this length, in bytes.</summary>
-    protected virtual Outcome<Crypto.SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length) => MechanismRefusals.NotForThisUse;
+    protected virtual Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length) => MechanismRefusals.NotForThisUse;
 
-    protected virtual Outcome<Crypto.SecretBuffer> EncapsulateChecked(in MechanismCall call, KeyMaterial publicKey, out byte[] ciphertext)
+    protected virtual Outcome<SecretBuffer> EncapsulateChecked(KeyMaterial publicKey, out byte[] ciphertext)
     {
         ciphertext = [];
         return MechanismRefusals.NotForThisUse;
     }
 
-    protected virtual Outcome<Crypto.SecretBuffer> DecapsulateChecked(in MechanismCall call, KeyMaterial privateKey, ReadOnlySpan<byte> ciphertext) =>
-        MechanismRefusals.NotForThisUse;
+    protected virtual Outcome<SecretBuffer> DecapsulateChecked(KeyMaterial privateKey, ReadOnlySpan<byte> ciphertext) => MechanismRefusals.NotForThisUse;
 
     /// <summary>Returns a function that processes the collected input. The call must not use request memory.</summary>
     private protected HeldBackOperation.Work WholeInputWork(Use use, MechanismCall call, ClusterMode mode) =>
         (key, data, signature, output) => PerformChecked(use, call, key, mode, data, signature, output).WithoutValue();
 
     // Makes a key from the first bytes of a secret. Takes ownership of the secret.
-    private static SecretKey BeginningOf(Crypto.SecretBuffer secret, int length, KeyType type)
+    private static SecretKey BeginningOf(SecretBuffer secret, int length, KeyType type)
     {
         if (length == secret.Length)
         {
@@ -270,7 +259,7 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
 
         using (secret)
         {
-            return new SecretKey(type, Crypto.SecretBuffer.CopyOf(secret.Span[..length]));
+            return new SecretKey(type, SecretBuffer.CopyOf(secret.Span[..length]));
         }
     }
 

@@ -32,7 +32,7 @@ public abstract class SignatureMechanism(ulong number, string name) : Mechanism(
     protected abstract SignatureScheme SchemeOf(in MechanismCall call);
 
     /// <summary>The shortest and longest input in bytes, for mechanisms that sign the input itself.</summary>
-    protected virtual (int Min, int Max) InputLengths(in MechanismCall call, AsymmetricKey key) => (0, int.MaxValue);
+    protected abstract (int Min, int Max) InputLengths(in MechanismCall call, AsymmetricKey key);
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key)
     {

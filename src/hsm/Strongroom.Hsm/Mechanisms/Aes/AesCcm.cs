@@ -51,10 +51,10 @@ public sealed class AesCcm() : CipherMechanism(Ckm.AesCcm, "CKM_AES_CCM")
     protected override bool IsCiphertextLengthValid(in MechanismCall call, int length) =>
         length >= TagSize(call) && ((ulong)(length - TagSize(call)) == call.Length!.Value || (ulong)length == call.Length!.Value);
 
-    protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ClusterMode mode, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
+    protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
         var length = data.Length + TagSize(call);
-        DrawnIv drawn = MessageIv.IsDrawn(call) ? new DrawnIv(MessageIv.Draw(call)) : DrawnIv.None;
+        DrawnIv drawn = MessageIv.DrawIfAsked(call);
         Ccm.Seal(key.Value, (drawn.Bytes ?? call.Iv!.Value).Span, call.Aad.GetValueOrDefault().Span, data, output.Take(length));
         output.Advance(length);
         return drawn;
@@ -69,7 +69,7 @@ public sealed class AesCcm() : CipherMechanism(Ckm.AesCcm, "CKM_AES_CCM")
     protected override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode)
     {
         // Copies the parameter, because the request's memory is freed. Hash = null: no second nonce is generated.
-        var drawn = use == Use.Encrypt && MessageIv.IsDrawn(call) ? new DrawnIv(MessageIv.Draw(call)) : DrawnIv.None;
+        var drawn = use == Use.Encrypt ? MessageIv.DrawIfAsked(call) : DrawnIv.None;
         var copy = call with { Iv = (drawn.Bytes ?? call.Iv!.Value).ToArray(), Aad = call.Aad.GetValueOrDefault().ToArray(), Hash = null };
         return new HeldBackOperation(use, key!, WholeInputWork(use, copy, mode), drawn);
     }

@@ -35,7 +35,7 @@ public sealed class AesCtr() : CipherMechanism(Ckm.AesCtr, "CKM_AES_CTR")
 
     protected override bool IsCiphertextLengthValid(in MechanismCall call, int length) => (ulong)length <= BytesLeft(call);
 
-    protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ClusterMode mode, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
+    protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
         output.Advance(BlockCipher.Encrypt(CipherAlgorithm.AesCtr, key.Value, call.Iv!.Value.Span, padding: false, data, output.Take(data.Length + 2 * Block)));
         return DrawnIv.None;

@@ -9,27 +9,26 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 /// this (KeyRing). Otherwise a caller could compute the key stream with which GCM has wrapped another key.
 /// SP 800-108 does not have this function, so it is only available in NON_FIPS clusters.
 /// </summary>
-public abstract class AesEncryptDataMechanism(ulong number, string name) : Mechanism(number, name)
+/// <param name="cipher">ECB for CK_KEY_DERIVATION_STRING_DATA, CBC for CK_AES_CBC_ENCRYPT_DATA_PARAMS.</param>
+public sealed class AesEncryptDataMechanism(ulong number, string name, CipherAlgorithm cipher) : Mechanism(number, name)
 {
     private const int Block = 16;
 
-    public sealed override MechanismFlags Flags => MechanismFlags.Derive;
+    public override MechanismFlags Flags => MechanismFlags.Derive;
 
-    public sealed override KeySizes KeySizes => KeySizes.Aes;
+    public override KeySizes KeySizes => KeySizes.Aes;
 
-    public sealed override FipsApproval Approval => FipsApproval.None;
+    public override FipsApproval Approval => FipsApproval.None;
 
-    public sealed override ParameterShape Shape => ParameterShape.EncryptData;
+    public override ParameterShape Shape => ParameterShape.EncryptData;
 
-    public sealed override bool EncryptsChosenData => true;
+    public override bool EncryptsChosenData => true;
 
-    protected abstract CipherAlgorithm Cipher { get; }
+    protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) => objectClass == ObjectClass.SecretKey && type == KeyType.Aes;
 
-    protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) => objectClass == ObjectClass.SecretKey && type == KeyType.Aes;
-
-    protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
+    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
-        if (call.Iv.GetValueOrDefault().Length != Cipher.IvSize)
+        if (call.Iv.GetValueOrDefault().Length != cipher.IvSize)
         {
             return MechanismRefusals.IvLength;
         }
@@ -42,9 +41,9 @@ public abstract class AesEncryptDataMechanism(ulong number, string name) : Mecha
         return data.Length % Block == 0 ? Outcome.Ok : MechanismRefusals.DataLength;
     }
 
-    protected sealed override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) => call.Aad!.Value.Length;
+    protected override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) => call.Aad!.Value.Length;
 
-    protected sealed override Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length)
+    protected override Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length)
     {
         var data = call.Aad!.Value.Span;
         if (length > data.Length)
@@ -55,7 +54,7 @@ public abstract class AesEncryptDataMechanism(ulong number, string name) : Mecha
         // Encrypts only the blocks that the new key needs.
         data = data[..((length + Block - 1) / Block * Block)];
         using var output = SecretBuffer.Allocate(data.Length + 2 * Block);
-        BlockCipher.Encrypt(Cipher, ((SecretKey)baseKey).Value, call.Iv.GetValueOrDefault().Span, padding: false, data, output.Span);
+        BlockCipher.Encrypt(cipher, ((SecretKey)baseKey).Value, call.Iv.GetValueOrDefault().Span, padding: false, data, output.Span);
         return SecretBuffer.CopyOf(output.Span[..length]);
     }
 }

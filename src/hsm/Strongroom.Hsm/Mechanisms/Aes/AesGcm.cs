@@ -53,7 +53,7 @@ public sealed class AesGcm() : CipherMechanism(Ckm.AesGcm, "CKM_AES_GCM")
 
     protected override bool IsCiphertextLengthValid(in MechanismCall call, int length) => length >= TagSize(call);
 
-    protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ClusterMode mode, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
+    protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
         var drawn = DrawIvIfAsked(call);
         var length = data.Length + TagSize(call);
@@ -103,7 +103,7 @@ public sealed class AesGcm() : CipherMechanism(Ckm.AesGcm, "CKM_AES_GCM")
     {
         if (MessageIv.IsNamed(call))
         {
-            return MessageIv.IsDrawn(call) ? new DrawnIv(MessageIv.Draw(call)) : DrawnIv.None;
+            return MessageIv.DrawIfAsked(call);
         }
 
         if (!AsksForIv(call.Iv.GetValueOrDefault().Span))

@@ -6,5 +6,5 @@ public sealed class AesKeyWrap(ulong number, string name) : AesKeyWrapMechanism(
 {
     protected override CipherAlgorithm Cipher => CipherAlgorithm.AesWrap;
 
-    protected override bool IsPlaintextLengthValid(int length) => length is >= 16 and <= MaxPlaintext && length % 8 == 0;
+    protected override bool IsPlaintextLengthValid(in MechanismCall call, int length) => length is >= 16 and <= MaxPlaintext && length % 8 == 0;
 }

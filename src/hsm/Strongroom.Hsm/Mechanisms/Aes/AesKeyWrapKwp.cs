@@ -5,5 +5,5 @@ public sealed class AesKeyWrapKwp(ulong number, string name) : AesKeyWrapMechani
 {
     protected override CipherAlgorithm Cipher => CipherAlgorithm.AesWrapPad;
 
-    protected override bool IsPlaintextLengthValid(int length) => length is >= 1 and <= MaxPlaintext;
+    protected override bool IsPlaintextLengthValid(in MechanismCall call, int length) => length is >= 1 and <= MaxPlaintext;
 }

@@ -36,7 +36,7 @@ public abstract class AesKeyWrapMechanism(ulong number, string name) : CipherMec
             ? new OutputLength(Fixed: 0, Add: HalfBlock, Block: HalfBlock, MaxInput: MaxPlaintext)
             : new OutputLength(Fixed: 0, Add: 0, Block: 1, MaxInput: MaxPlaintext + 2 * HalfBlock);
 
-    protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ClusterMode mode, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
+    protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
         var target = output.Take(data.Length + 2 * HalfBlock);
         output.Advance(BlockCipher.Encrypt(Cipher, key.Value, call.Iv.GetValueOrDefault().Span, padding: false, data, target));

@@ -11,17 +11,17 @@ public sealed class AesKeyWrapPad(ulong number, string name) : AesKeyWrapMechani
     protected override CipherAlgorithm Cipher => CipherAlgorithm.AesWrap;
 
     // Padding and integrity value add at most 16 bytes, and KW needs at least 16 bytes of input.
-    protected override bool IsPlaintextLengthValid(int length) => length is >= HalfBlock and <= MaxPlaintext;
+    protected override bool IsPlaintextLengthValid(in MechanismCall call, int length) => length is >= HalfBlock and <= MaxPlaintext;
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
         use is Use.Encrypt or Use.Wrap ? new OutputLength(0, HalfBlock + 1, HalfBlock, MaxPlaintext) : base.LengthOf(use, call, key);
 
-    protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ClusterMode mode, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
+    protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
         using var padded = SecretBuffer.Allocate((data.Length / HalfBlock + 1) * HalfBlock);
         data.CopyTo(padded.Span);
         padded.Span[data.Length..].Fill((byte)(padded.Length - data.Length));
-        return base.Encrypt(call, key, mode, padded.Span, output);
+        return base.Encrypt(call, key, padded.Span, output);
     }
 
     protected override bool TryDecrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, Span<byte> output, out int written)

@@ -40,8 +40,10 @@ internal static class MessageIv
         return fixedBits <= bits && bits - fixedBits >= (ulong)fewestBits ? Outcome.Ok : MechanismRefusals.IvTooFixed;
     }
 
-    /// <summary>Returns the caller's IV, with new random bits after the fixed ones.</summary>
-    public static byte[] Draw(in MechanismCall call)
+    public static DrawnIv DrawIfAsked(in MechanismCall call) => IsDrawn(call) ? new DrawnIv(Draw(call)) : DrawnIv.None;
+
+    // Returns the caller's IV, with new random bits after the fixed ones.
+    private static byte[] Draw(in MechanismCall call)
     {
         ReadOnlySpan<byte> given = call.Iv!.Value.Span;
         int fixedBits = (int)(call.Mgf ?? 0);

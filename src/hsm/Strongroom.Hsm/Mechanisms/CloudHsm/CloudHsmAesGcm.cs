@@ -36,7 +36,7 @@ public sealed class CloudHsmAesGcm() : CipherMechanism(Ckm.CloudhsmAesGcm, "CKM_
 
     protected override bool IsCiphertextLengthValid(in MechanismCall call, int length) => length >= IvSize + TagSize(call);
 
-    protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ClusterMode mode, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
+    protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
         var length = IvSize + data.Length + TagSize(call);
         var result = output.Take(length);

@@ -20,13 +20,13 @@ public sealed class MlKemMechanism() : Mechanism(Ckm.MlKem, "CKM_ML_KEM")
 
     protected override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) => MlKemParameterSet.SecretSize;
 
-    protected override Outcome<SecretBuffer> EncapsulateChecked(in MechanismCall call, KeyMaterial publicKey, out byte[] ciphertext)
+    protected override Outcome<SecretBuffer> EncapsulateChecked(KeyMaterial publicKey, out byte[] ciphertext)
     {
         ciphertext = new byte[SetOf(publicKey).CiphertextSize];
         return MlKem.Encapsulate(SetOf(publicKey), ((PostQuantumKey)publicKey).PublicKey, ciphertext) is { } secret ? secret : KeyRefusals.Inconsistent;
     }
 
-    protected override Outcome<SecretBuffer> DecapsulateChecked(in MechanismCall call, KeyMaterial privateKey, ReadOnlySpan<byte> ciphertext) =>
+    protected override Outcome<SecretBuffer> DecapsulateChecked(KeyMaterial privateKey, ReadOnlySpan<byte> ciphertext) =>
         ciphertext.Length == SetOf(privateKey).CiphertextSize
             ? MlKem.Decapsulate(SetOf(privateKey), ((PostQuantumKey)privateKey).Secret, ciphertext)
             : MechanismRefusals.CiphertextLength;

@@ -22,13 +22,7 @@ public sealed class PostQuantumKeyPairGeneration(ulong number, string name, KeyT
             return named.Cause;
         }
 
-        var set = named.Value;
-        using var seed = SecretBuffer.Random(set.SeedSize);
-        var publicKey = set.PublicKeyOf(seed.Span)!;
-        PairwiseConsistency.Test(set, seed.Span, publicKey);
-        return new KeyPair(
-            new PostQuantumKey(ObjectClass.PublicKey, set, publicKey, null),
-            new PostQuantumKey(ObjectClass.PrivateKey, set, publicKey, seed.Move())
-        );
+        var key = PostQuantumKey.Generate(named.Value);
+        return new KeyPair(new PostQuantumKey(ObjectClass.PublicKey, key.Set, key.PublicKey, secret: null), key);
     }
 }

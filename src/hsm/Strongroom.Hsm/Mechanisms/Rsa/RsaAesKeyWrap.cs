@@ -32,13 +32,7 @@ public sealed class RsaAesKeyWrap() : Mechanism(Ckm.RsaAesKeyWrap, "CKM_RSA_AES_
         return fits ? Outcome.Ok : MechanismRefusals.AesKeyBits;
     }
 
-    protected override Outcome<DrawnIv> WrapChecked(
-        in MechanismCall call,
-        KeyMaterial wrappingKey,
-        ClusterMode mode,
-        ReadOnlySpan<byte> bytes,
-        IBufferWriter<byte> output
-    )
+    protected override Outcome<DrawnIv> WrapChecked(in MechanismCall call, KeyMaterial wrappingKey, ReadOnlySpan<byte> bytes, IBufferWriter<byte> output)
     {
         using var aesKey = SecretBuffer.Random((int)call.Bits!.Value / 8);
         var wrapped = RsaCipher.Encrypt(OaepParameter.Read(call)!.Value, (RsaKey)wrappingKey, aesKey.Span, output, MechanismRefusals.KeyNotWrappable);
@@ -52,13 +46,7 @@ public sealed class RsaAesKeyWrap() : Mechanism(Ckm.RsaAesKeyWrap, "CKM_RSA_AES_
         return wrapped;
     }
 
-    protected override Outcome<SecretBuffer> UnwrapChecked(
-        in MechanismCall call,
-        KeyMaterial unwrappingKey,
-        ClusterMode mode,
-        ReadOnlySpan<byte> wrapped,
-        KeyTarget target
-    )
+    protected override Outcome<SecretBuffer> UnwrapChecked(in MechanismCall call, KeyMaterial unwrappingKey, ReadOnlySpan<byte> wrapped, KeyTarget target)
     {
         var key = (RsaKey)unwrappingKey;
         if (wrapped.Length < key.Size + MinKwpLength || (wrapped.Length - key.Size) % 8 != 0)

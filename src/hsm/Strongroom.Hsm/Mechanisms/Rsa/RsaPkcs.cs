@@ -51,21 +51,10 @@ public sealed class RsaPkcs() : RsaPkcsMechanism(Ckm.RsaPkcs, "CKM_RSA_PKCS")
             _ => base.PerformChecked(use == Use.SignRecover ? Use.Sign : use, call, key, mode, data, signature, output),
         };
 
-    protected override Outcome<DrawnIv> WrapChecked(
-        in MechanismCall call,
-        KeyMaterial wrappingKey,
-        ClusterMode mode,
-        ReadOnlySpan<byte> bytes,
-        IBufferWriter<byte> output
-    ) => RsaCipher.Encrypt(RsaEncryption.Pkcs1, (RsaKey)wrappingKey, bytes, output, MechanismRefusals.KeyNotWrappable);
+    protected override Outcome<DrawnIv> WrapChecked(in MechanismCall call, KeyMaterial wrappingKey, ReadOnlySpan<byte> bytes, IBufferWriter<byte> output) =>
+        RsaCipher.Encrypt(RsaEncryption.Pkcs1, (RsaKey)wrappingKey, bytes, output, MechanismRefusals.KeyNotWrappable);
 
-    protected override Outcome<SecretBuffer> UnwrapChecked(
-        in MechanismCall call,
-        KeyMaterial unwrappingKey,
-        ClusterMode mode,
-        ReadOnlySpan<byte> wrapped,
-        KeyTarget target
-    )
+    protected override Outcome<SecretBuffer> UnwrapChecked(in MechanismCall call, KeyMaterial unwrappingKey, ReadOnlySpan<byte> wrapped, KeyTarget target)
     {
         // The length of the ciphertext is not secret, and the caller knows its own template.
         var key = (RsaKey)unwrappingKey;

@@ -39,19 +39,9 @@ public sealed class RsaPkcsOaep() : Mechanism(Ckm.RsaPkcsOaep, "CKM_RSA_PKCS_OAE
             : RsaCipher.Decrypt(scheme, (RsaKey)key!, data, output);
     }
 
-    protected override Outcome<DrawnIv> WrapChecked(
-        in MechanismCall call,
-        KeyMaterial wrappingKey,
-        ClusterMode mode,
-        ReadOnlySpan<byte> bytes,
-        IBufferWriter<byte> output
-    ) => RsaCipher.Encrypt(OaepParameter.Read(call)!.Value, (RsaKey)wrappingKey, bytes, output, MechanismRefusals.KeyNotWrappable);
+    protected override Outcome<DrawnIv> WrapChecked(in MechanismCall call, KeyMaterial wrappingKey, ReadOnlySpan<byte> bytes, IBufferWriter<byte> output) =>
+        RsaCipher.Encrypt(OaepParameter.Read(call)!.Value, (RsaKey)wrappingKey, bytes, output, MechanismRefusals.KeyNotWrappable);
 
-    protected override Outcome<SecretBuffer> UnwrapChecked(
-        in MechanismCall call,
-        KeyMaterial unwrappingKey,
-        ClusterMode mode,
-        ReadOnlySpan<byte> wrapped,
-        KeyTarget target
-    ) => RsaCipher.Unwrap(OaepParameter.Read(call)!.Value, (RsaKey)unwrappingKey, wrapped);
+    protected override Outcome<SecretBuffer> UnwrapChecked(in MechanismCall call, KeyMaterial unwrappingKey, ReadOnlySpan<byte> wrapped, KeyTarget target) =>
+        RsaCipher.Unwrap(OaepParameter.Read(call)!.Value, (RsaKey)unwrappingKey, wrapped);
 }

@@ -4,10 +4,10 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Mechanisms.Aes;
 using Strongroom.Hsm.Mechanisms.PostQuantum;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Tests.Mechanisms;
 
@@ -109,7 +109,12 @@ internal static class TestKeys
             ),
             ParameterShape.SignContext when mechanism is MlDsaExternalMu => new(mechanism.Number, mechanism.Shape),
             ParameterShape.SignContext => new(mechanism.Number, mechanism.Shape, Iv: "context"u8.ToArray(), Hash: mechanism is HashMlDsa ? 0x250 : null),
-            ParameterShape.EncryptData => new(mechanism.Number, mechanism.Shape, Iv: mechanism is AesCbcEncryptData ? new byte[16] : null, Aad: new byte[32]),
+            ParameterShape.EncryptData => new(
+                mechanism.Number,
+                mechanism.Shape,
+                Iv: mechanism.Number == Ckm.AesCbcEncryptData ? new byte[16] : null,
+                Aad: new byte[32]
+            ),
             ParameterShape.Pbkdf2 => new(mechanism.Number, mechanism.Shape, Iv: new byte[16], Aad: "password"u8.ToArray(), Bits: 1000, Hash: 4),
             ParameterShape.RsaAesWrap => new(mechanism.Number, mechanism.Shape, Bits: 256, Hash: 0x250, Mgf: 2),
             _ => throw new NotSupportedException($"{mechanism}: this test does not know its parameter"),
