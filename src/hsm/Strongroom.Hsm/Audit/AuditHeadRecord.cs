@@ -28,16 +28,14 @@ internal static class AuditHeadRecord
         });
 
     /// <exception cref="FormatException">The record is not an audit head.</exception>
-    public static AuditHead Read(string path, ReadOnlyMemory<byte> content) => RecordCbor.Read(path, content, Fields, Format, reader =>
-        {
-            return new AuditHead(
-                Cluster: reader.ReadTextString(),
-                Hsm: reader.ReadTextString(),
-                Reboot: reader.ReadUInt32(),
-                Sequence: reader.ReadUInt64(),
-                Time: AuditTime.FromMicroseconds(reader.ReadInt64()),
-                Chain: AuditDigest.From(reader.ReadByteString()),
-                Signature: reader.ReadByteString()
-            );
-        });
+    public static AuditHead Read(string path, ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read(path, content, Fields, Format, reader => new AuditHead(
+            Cluster: reader.ReadTextString(),
+            Hsm: reader.ReadTextString(),
+            Reboot: reader.ReadUInt32(),
+            Sequence: reader.ReadUInt64(),
+            Time: AuditTime.FromMicroseconds(reader.ReadInt64()),
+            Chain: AuditDigest.From(reader.ReadByteString()),
+            Signature: reader.ReadByteString()
+        ));
 }

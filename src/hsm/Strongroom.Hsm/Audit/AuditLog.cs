@@ -107,13 +107,9 @@ public sealed class AuditLog : IAsyncDisposable
     }
 
     /// <summary>Appends an event. It is logged when <see cref="SettleAsync()"/> has completed.</summary>
+    /// <returns>Its position. For a management event, pass it to <see cref="SettleAsync(long)"/> before the reply is sent.</returns>
     /// <exception cref="AuditFailedException">Not even the reserve has space. No reply may be sent.</exception>
-    public void Append(in AuditEvent e) => _writer.Append(e);
-
-    /// <summary>Appends an event that is not the use of a key.</summary>
-    /// <returns>The value to pass to <see cref="SettleAsync(long)"/> before the reply is sent.</returns>
-    /// <exception cref="AuditFailedException">See <see cref="Append"/>.</exception>
-    public long AppendManagement(in AuditEvent e) => _writer.Append(e);
+    public long Append(in AuditEvent e) => _writer.Append(e);
 
     /// <summary>Appends an event that is not the use of a key, and completes when it is durable.</summary>
     public ValueTask RecordAsync(in AuditEvent e) => _sync.WaitAsync(_writer.Append(e));
@@ -130,22 +126,18 @@ public sealed class AuditLog : IAsyncDisposable
             return _sync.WaitAsync(_writer.Appended);
         }
 
-        Flush();
+        _writer.Flush();
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Like <see cref="SettleAsync()"/>, and also makes the events of <see cref="AppendManagement"/> durable up to a position.</summary>
-    /// <param name="durable">The value from <see cref="AppendManagement"/>; 0 if there was no such event.</param>
+    /// <summary>Like <see cref="SettleAsync()"/>, and also makes the events durable up to a position.</summary>
+    /// <param name="durable">The value from <see cref="Append"/>; 0 if there was no management event.</param>
     /// <exception cref="AuditFailedException">The log can't be written. No reply may be sent.</exception>
     public ValueTask SettleAsync(long durable)
     {
         var settled = SettleAsync();
         return durable == 0 || _options.Mode == AuditMode.Durable ? settled : _sync.WaitAsync(durable);
     }
-
-    /// <summary>Writes all appended events to the kernel.</summary>
-    /// <exception cref="AuditFailedException">The log can't be written.</exception>
-    public void Flush() => _writer.Flush();
 
     public AuditStatus ReadStatus()
     {
@@ -200,7 +192,7 @@ public sealed class AuditLog : IAsyncDisposable
             _writer.Append(AuditEvent.OfHsm(AuditOperation.Stop));
             await SignHeadAsync(CancellationToken.None);
             var closing = new ClosingRecord(Stopped: true, _options.Clock.GetUtcNow());
-            long end = _writer.Append(closing, (to, at, _, record) => RecordWriter.Closing(to.AsSpan(at), record));
+            long end = _writer.Append((to, _) => RecordWriter.Closing(to, closing));
             await _sync.WaitAsync(end);
             await _heads.KeepAsync(CancellationToken.None);
         }
@@ -235,7 +227,7 @@ public sealed class AuditLog : IAsyncDisposable
             hostRestarted,
             _options.Clock.GetUtcNow()
         );
-        _writer.Append(record, (to, at, _, r) => RecordWriter.Recovery(to.AsSpan(at), r));
+        _writer.Append((to, _) => RecordWriter.Recovery(to, record));
         var text = DescribeRecovery(recovery, storedHead);
         _writer.Append(AuditEvent.OfHsm(AuditOperation.AuditRecovery, text));
         _options.Notice($"audit: the HSM was not stopped cleanly: {text}");
@@ -327,7 +319,7 @@ public sealed class AuditLog : IAsyncDisposable
     // Deletes old segments. A signed record is fsynced first, so a log with a gap always contains the reason.
     private async Task CutAsync(CutRecord cut)
     {
-        _writer.Append(cut, (to, at, _, r) => RecordWriter.Cut(to.AsSpan(at), r));
+        _writer.Append((to, _) => RecordWriter.Cut(to, cut));
         string detail = string.Create(CultureInfo.InvariantCulture, $"up to {cut.Through}: {cut.Reason}");
         _writer.Append(AuditEvent.OfHsm(AuditOperation.AuditCut, detail));
         await SignHeadAsync(_stop.Token);

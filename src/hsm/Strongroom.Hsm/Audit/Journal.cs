@@ -101,7 +101,7 @@ internal sealed class Journal(AuditLog? log)
 
         foreach (string? part in EventText.Split(e.Detail ?? "").DefaultIfEmpty())
         {
-            caller.AuditedUpTo(log.AppendManagement(e with { Detail = part }));
+            caller.AuditedUpTo(log.Append(e with { Detail = part }));
         }
 
         _managementEvents++;

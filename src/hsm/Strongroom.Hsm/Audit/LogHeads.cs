@@ -55,7 +55,8 @@ internal sealed class LogHeads(AuditOptions options, IAuditSigner signer, IAudit
     {
         var mark = writer.WriteMark();
         var signature = signer.Sign(AuditHead.SignedBytes(options.Cluster, options.Hsm, writer.Reboot, mark.Sequence, mark.Chain, mark.Time));
-        writer.Append(new HeadRecord(mark.Sequence, mark.Time, mark.Chain, signature), (to, at, _, head) => RecordWriter.Head(to.AsSpan(at), head));
+        var head = new HeadRecord(mark.Sequence, mark.Time, mark.Chain, signature);
+        writer.Append((to, _) => RecordWriter.Head(to, head));
         writer.Flush();
         return new AuditHead(options.Cluster, options.Hsm, writer.Reboot, mark.Sequence, mark.Chain, mark.Time, signature);
     }

@@ -201,12 +201,11 @@ internal sealed class LogWriter : IDisposable
     }
 
     /// <summary>Appends a record that is not an event. This is rare, so it may allocate memory.</summary>
-    /// <param name="encode">See <see cref="RecordQueue"/>.</param>
-    public long Append<T>(T record, Func<byte[], int, ulong, T, int> encode)
+    public long Append(RecordQueue.Encoder encode)
     {
         while (true)
         {
-            if (_queue.TryAppend(record, encode) is { } end)
+            if (_queue.TryAppend(encode) is { } end)
             {
                 return end;
             }
@@ -221,7 +220,8 @@ internal sealed class LogWriter : IDisposable
     /// <summary>Writes a record with the value of the hash chain, which is then signed as a head.</summary>
     public MarkRecord WriteMark()
     {
-        Append(_options.Clock.GetUtcNow(), static (to, at, sequence, time) => RecordWriter.Mark(to.AsSpan(at), sequence, time));
+        var time = _options.Clock.GetUtcNow();
+        Append((to, sequence) => RecordWriter.Mark(to, sequence, time));
         Flush();
         lock (_writing)
         {
@@ -229,7 +229,8 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    /// <inheritdoc cref="AuditLog.Flush"/>
+    /// <summary>Writes all appended events to the kernel.</summary>
+    /// <exception cref="AuditFailedException">The log can't be written.</exception>
     public void Flush()
     {
         var target = Appended;

@@ -18,6 +18,9 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
     private ulong _sequence = lastSequence;
     private long _appended; // also read without the lock
 
+    /// <summary>Writes a record and returns its length. It is called while <see cref="Gate"/> is held.</summary>
+    public delegate int Encoder(Span<byte> output, ulong lastSequence);
+
     /// <summary>Held while a record is added. The log's writer also holds it while it changes the segment.</summary>
     public Lock Gate { get; } = new();
 
@@ -82,10 +85,8 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
     }
 
     /// <summary>Adds a record that is not an event.</summary>
-    /// <param name="encode">Writes the record into an array, starting at an index, and returns its length. It is called with the number of
-    /// the last event, while <see cref="Gate"/> is held.</param>
     /// <returns>The value of <see cref="Appended"/> after the record; null if there is no space.</returns>
-    public long? TryAppend<T>(T record, Func<byte[], int, ulong, T, int> encode)
+    public long? TryAppend(Encoder encode)
     {
         lock (Gate)
         {
@@ -94,7 +95,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
                 return null;
             }
 
-            Advance(encode(_buffer, _length, _sequence, record));
+            Advance(encode(_buffer.AsSpan(_length), _sequence));
             return _appended;
         }
     }
