@@ -1,4 +1,3 @@
-using System.Globalization;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authorization;
@@ -44,7 +43,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
     public object? Prepare(string path, ReadOnlyMemory<byte> content) =>
         KindOf(path) switch
         {
-            ObjectRecord.Prefix => ObjectRecord.Read(path, version: 0, content), // Put sets the version
+            ObjectRecord.Prefix => ObjectRecord.Read(path, content), // Put sets the version
             UserRecord.Prefix => UserRecord.Read(path, content),
             DoneRequest.Prefix => DoneRequest.Read(path, content),
             AuditHeadRecord.Prefix => AuditHeadRecord.Read(path, content),
@@ -176,44 +175,41 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
 
     private void Remove(string path)
     {
-        if (path.StartsWith(ObjectRecord.Prefix, StringComparison.Ordinal))
+        switch (KindOf(path))
         {
-            ObjectHandle handle = ObjectRecord.HandleOf(path);
-            view.Objects.Remove(handle);
-            live.Forget(handle);
-        }
-        else if (path.StartsWith(UserRecord.Prefix, StringComparison.Ordinal))
-        {
-            view.Users.Remove(path);
-        }
-        else if (path.StartsWith(TrustAnchorRecord.Prefix, StringComparison.Ordinal))
-        {
-            view.Anchors.TryRemove(int.Parse(path.AsSpan(TrustAnchorRecord.Prefix.Length), CultureInfo.InvariantCulture), out _);
-            view.RaiseMtlsChanged();
-        }
-        else if (path.StartsWith(AuditHeadRecord.Prefix, StringComparison.Ordinal))
-        {
-            view.AuditHeads.TryRemove(path, out _);
-        }
-        else if (path.StartsWith(KmsRecords.Prefix, StringComparison.Ordinal))
-        {
-            view.Kms.Remove(path);
-        }
-        else if (path.StartsWith(SharedRecord.Prefix, StringComparison.Ordinal))
-        {
-            view.Shared = view.Shared.With(new(path[SharedRecord.Prefix.Length..], default), clock.Now.SinceBoot);
-        }
-        else if (path == GcmUnwrapRecord.Path)
-        {
-            view.Settings = view.Settings with { TrustedGcmUnwrap = false };
-        }
-        else if (path.StartsWith(ModuleRecord.Prefix, StringComparison.Ordinal))
-        {
-            view.ModuleRecords = view.ModuleRecords.Remove(path);
-        }
-        else if (!view.Membership.TryRemove(path))
-        {
-            view.DoneRequests.TryRemove(path, out _);
+            case ObjectRecord.Prefix:
+                ObjectHandle handle = ObjectRecord.HandleOf(path);
+                view.Objects.Remove(handle);
+                live.Forget(handle);
+                break;
+            case UserRecord.Prefix:
+                view.Users.Remove(path);
+                break;
+            case TrustAnchorRecord.Prefix:
+                view.Anchors.TryRemove(TrustAnchorRecord.ReferenceOf(path), out _);
+                view.RaiseMtlsChanged();
+                break;
+            case AuditHeadRecord.Prefix:
+                view.AuditHeads.TryRemove(path, out _);
+                break;
+            case KmsRecords.Prefix:
+                view.Kms.Remove(path);
+                break;
+            case SharedRecord.Prefix:
+                view.Shared = view.Shared.With(new(path[SharedRecord.Prefix.Length..], default), clock.Now.SinceBoot);
+                break;
+            case ModuleRecord.Prefix when path == GcmUnwrapRecord.Path:
+                view.Settings = view.Settings with { TrustedGcmUnwrap = false };
+                break;
+            case ModuleRecord.Prefix:
+                view.ModuleRecords = view.ModuleRecords.Remove(path);
+                break;
+            case DoneRequest.Prefix:
+                view.DoneRequests.TryRemove(path, out _);
+                break;
+            default:
+                view.Membership.Remove(path);
+                break;
         }
     }
 }

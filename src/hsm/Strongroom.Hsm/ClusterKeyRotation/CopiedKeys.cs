@@ -17,7 +17,7 @@ public sealed class CopiedKeys(ClusterKeys keys) : IDisposable
     {
         try
         {
-            if (path.StartsWith(ObjectRecord.Prefix, StringComparison.Ordinal) && ObjectRecord.Read(path, 0, content) is { Sealed: not null } item)
+            if (path.StartsWith(ObjectRecord.Prefix, StringComparison.Ordinal) && ObjectRecord.Read(path, content) is { Sealed: not null } item)
             {
                 _objects.Check(item);
             }

@@ -1,4 +1,6 @@
+using System.Formats.Cbor;
 using Strongroom.Hsm.KmsKeys;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.KeyPartners;
 
@@ -30,12 +32,26 @@ internal sealed class ClusterSignature(KeyTokenSecrets secrets)
         return signed;
     }
 
-    /// <summary>Returns the content. The caller must still verify the signature.</summary>
-    public static ReadOnlyMemory<byte> ContentOf(ReadOnlyMemory<byte> signed) =>
-        signed.Length > Ed25519.SignatureSize ? signed[Ed25519.SignatureSize..] : default;
+    /// <summary>Decodes the content of a message. Returns null if it is damaged or has another format.</summary>
+    /// <param name="read">Reads the fields after the format. It must also verify the signature.</param>
+    public static T? Decode<T>(ReadOnlyMemory<byte> signed, int fields, int format, Func<CborReader, T?> read)
+        where T : class
+    {
+        try
+        {
+            return RecordCbor.Read("The message", ContentOf(signed), fields, format, read);
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
 
     public static bool IsBy(ReadOnlyMemory<byte> publicKey, string kind, ReadOnlyMemory<byte> signed) =>
         signed.Length > Ed25519.SignatureSize && Ed25519.Verify(publicKey.Span, Covered(kind, ContentOf(signed).Span), signed.Span[..Ed25519.SignatureSize]);
+
+    private static ReadOnlyMemory<byte> ContentOf(ReadOnlyMemory<byte> signed) =>
+        signed.Length > Ed25519.SignatureSize ? signed[Ed25519.SignatureSize..] : default;
 
     private static byte[] Covered(string kind, ReadOnlySpan<byte> content) => [.. System.Text.Encoding.ASCII.GetBytes($"strongroom {kind} v1\0"), .. content];
 }

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Formats.Cbor;
 using Strongroom.Store;
 
 namespace Strongroom.Hsm.KeyPartners;
@@ -27,32 +25,18 @@ internal sealed record KeyAddress(ReadOnlyMemory<byte> Cluster, ReadOnlyMemory<b
             writer.WriteByteString(PrivateKey.Span);
         });
 
-    /// <summary>Reads a signed address and verifies the signature of its cluster.</summary>
-    public static bool TryRead(ReadOnlyMemory<byte> signed, [NotNullWhen(true)] out KeyAddress? address)
-    {
-        address = null;
-        try
+    /// <summary>Reads a signed address and verifies the signature of its cluster. Null if it is not valid.</summary>
+    public static KeyAddress? Read(ReadOnlyMemory<byte> signed) => ClusterSignature.Decode(signed, Fields, Format, reader =>
         {
-            var reader = new CborReader(ClusterSignature.ContentOf(signed), CborConformanceMode.Canonical);
-            if (reader.ReadStartArray() == Fields && reader.ReadInt32() == Format)
-            {
-                var read = new KeyAddress(
-                    reader.ReadByteString(),
-                    reader.ReadByteString(),
-                    DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()),
-                    reader.ReadByteString()
-                );
-                bool isSigned = read.Cluster.Length == Ed25519.KeySize && ClusterSignature.IsBy(read.Cluster, Kind, signed);
-                address = isSigned && IsOnCurve(read.Point.Span) ? read : null;
-            }
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
-        {
-            // The bytes are not an address.
-        }
-
-        return address is not null;
-    }
+            var read = new KeyAddress(
+                reader.ReadByteString(),
+                reader.ReadByteString(),
+                DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()),
+                reader.ReadByteString()
+            );
+            bool isSigned = read.Cluster.Length == Ed25519.KeySize && ClusterSignature.IsBy(read.Cluster, Kind, signed);
+            return isSigned && IsOnCurve(read.Point.Span) ? read : null;
+        });
 
     private static bool IsOnCurve(ReadOnlySpan<byte> point)
     {

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Formats.Cbor;
 using Strongroom.Store;
 
 namespace Strongroom.Hsm.KeyPartners;
@@ -33,26 +31,12 @@ internal sealed record KeyParcel(ReadOnlyMemory<byte> Sender, KeyAddress To, str
             writer.WriteByteString(Envelope.Span);
         });
 
-    /// <summary>Reads a signed parcel and verifies the signature of its sender.</summary>
-    public static bool TryRead(ReadOnlyMemory<byte> signed, [NotNullWhen(true)] out KeyParcel? parcel)
-    {
-        parcel = null;
-        try
+    /// <summary>Reads a signed parcel and verifies the signature of its sender. Null if it is not valid.</summary>
+    public static KeyParcel? Read(ReadOnlyMemory<byte> signed) => ClusterSignature.Decode(signed, Fields, Format, reader =>
         {
-            var reader = new CborReader(ClusterSignature.ContentOf(signed), CborConformanceMode.Canonical);
-            if (reader.ReadStartArray() == Fields && reader.ReadInt32() == Format)
-            {
-                byte[] sender = reader.ReadByteString();
-                var to = new KeyAddress(reader.ReadByteString(), default, DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()), reader.ReadByteString());
-                var read = new KeyParcel(sender, to, reader.ReadTextString(), reader.ReadByteString(), reader.ReadByteString());
-                parcel = ClusterSignature.IsBy(sender, Kind, signed) ? read : null;
-            }
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
-        {
-            // The bytes are not a parcel.
-        }
-
-        return parcel is not null;
-    }
+            byte[] sender = reader.ReadByteString();
+            var to = new KeyAddress(reader.ReadByteString(), default, DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()), reader.ReadByteString());
+            var read = new KeyParcel(sender, to, reader.ReadTextString(), reader.ReadByteString(), reader.ReadByteString());
+            return ClusterSignature.IsBy(sender, Kind, signed) ? read : null;
+        });
 }

@@ -56,7 +56,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
             return Refusals.KmsKeyStays;
         }
 
-        if (!KeyAddress.TryRead(address, out KeyAddress? to))
+        if (KeyAddress.Read(address) is not { } to)
         {
             return Refusals.KeyAddressWrong;
         }
@@ -87,7 +87,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
     /// <summary>Decrypts a parcel and encrypts the key for this cluster.</summary>
     public Outcome<(ReceivedKey Key, KeyPartner From)> Receive(ReadOnlyMemory<byte> sent)
     {
-        if (!KeyParcel.TryRead(sent, out KeyParcel? parcel) || !KmsKeyId.TryParse(parcel.Key, out KmsKeyId? id) || !id.IsMultiRegion)
+        if (KeyParcel.Read(sent) is not { } parcel || !KmsKeyId.TryParse(parcel.Key, out KmsKeyId? id) || !id.IsMultiRegion)
         {
             return Refusals.KeyParcelWrong;
         }

@@ -46,12 +46,6 @@ internal sealed class TokenEpochs(
     private readonly SemaphoreSlim _stepping = new(1);
     private readonly SemaphoreSlim _wake = new(0, 1);
 
-    /// <summary>Whether the KMS's keys would be lost if this HSM were removed, although the cluster has other HSMs.</summary>
-    public bool IsOnlyHolder(string hsm) =>
-        !_view.Epochs.IsEmpty
-        && !state.Membership.IsAlone
-        && !state.Membership.Members.Keys.Any(other => other != hsm && _view.HasKey(other, _view.SealingEpoch));
-
     /// <summary>Whether this HSM has the key of the KMS's tokens, and the store says so. Until then, it can't be the cluster's only HSM.</summary>
     public bool IsHolder => _view.Epochs.IsEmpty || (_held.CanSeal && exchange.HasConfirmed(_view.SealingEpoch));
 
@@ -74,6 +68,7 @@ internal sealed class TokenEpochs(
         }
 
         await _stepping.WaitAsync(cancel);
+        using var releasedOnExit = new EnteredSemaphore(_stepping);
         try
         {
             if (!state.Membership.IsAlone && !(await committer.TryLookAsync(cancel)).IsOk)
@@ -86,10 +81,6 @@ internal sealed class TokenEpochs(
         catch (IOException failed)
         {
             notice($"the domain keys of the KMS can't be written ({failed.Message}): none is created or destroyed");
-        }
-        finally
-        {
-            _stepping.Release();
         }
     }
 

@@ -115,30 +115,26 @@ internal sealed class MembershipView
         return true;
     }
 
-    /// <summary>Removes the record with this path.</summary>
-    /// <returns>False if it is of another type.</returns>
-    public bool TryRemove(string path)
+    /// <summary>Removes the record with this path. It ignores records of other types.</summary>
+    public void Remove(string path)
     {
         if (path == NextKeyRecord.Path)
         {
             NextKey = null;
-            return true;
         }
-
-        if (path.StartsWith(EpochRecord.Prefix, StringComparison.Ordinal))
+        else if (path.StartsWith(EpochRecord.Prefix, StringComparison.Ordinal))
         {
             Epochs = Epochs.Except(Epochs.Where(epoch => EpochRecord.PathOf(epoch) == path));
-            return true;
         }
-
-        if (!path.StartsWith(MemberRecord.Prefix, StringComparison.Ordinal))
+        else if (path.StartsWith(MemberRecord.Prefix, StringComparison.Ordinal))
         {
-            return _withdrawn.TryRemove(path, out _);
+            Members.TryRemove(path[MemberRecord.Prefix.Length..], out _);
+            _memberCount = Members.Count;
+            Changed?.Invoke();
         }
-
-        Members.TryRemove(path[MemberRecord.Prefix.Length..], out _);
-        _memberCount = Members.Count;
-        Changed?.Invoke();
-        return true;
+        else
+        {
+            _withdrawn.TryRemove(path, out _);
+        }
     }
 }

@@ -14,8 +14,6 @@ internal readonly struct AttributeBlob
 
     private AttributeBlob(byte[] bytes) => _bytes = bytes;
 
-    public static AttributeBlob Empty => new([]);
-
     /// <summary>The packed bytes, as they are stored.</summary>
     public ReadOnlyMemory<byte> Bytes => _bytes;
 

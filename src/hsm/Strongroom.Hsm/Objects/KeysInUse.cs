@@ -31,10 +31,7 @@ internal sealed class KeysInUse
     {
         lock (_lock)
         {
-            if (_entries.TryGetValue(item.Handle, out Entry? entry))
-            {
-                entry.Last = item;
-            }
+            _entries.GetValueOrDefault(item.Handle)?.Last = item;
         }
     }
 

@@ -14,17 +14,6 @@ internal sealed class ObjectIndex
     private readonly OrderedIndex _byClass = new();
     private readonly OrderedIndex _all = new();
 
-    public int Count
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _all.Count;
-            }
-        }
-    }
-
     /// <summary>Adds an object and removes its old version, while holding the lock once.</summary>
     public void Put(HsmObject? old, HsmObject item)
     {

@@ -32,7 +32,7 @@ internal static class ObjectRecord
     {
         string path = PathOf(item.Handle);
         byte[] content = Write(item);
-        return Change.Put(path, content) with { Prepared = Read(path, 0, content) };
+        return Change.Put(path, content) with { Prepared = Read(path, content) };
     }
 
     public static byte[] Write(HsmObject item)
@@ -80,7 +80,7 @@ internal static class ObjectRecord
     }
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static HsmObject Read(string path, ulong version, ReadOnlyMemory<byte> content)
+    public static HsmObject Read(string path, ReadOnlyMemory<byte> content)
     {
         try
         {
@@ -96,7 +96,6 @@ internal static class ObjectRecord
             return new HsmObject
             {
                 Handle = HandleOf(path),
-                Version = version,
                 Class = (ObjectClass)reader.ReadUInt64(),
                 KeyType = SkipNull(reader) ? null : (KeyType)reader.ReadUInt64(),
                 Flags = (ObjectFlags)reader.ReadUInt32(),

@@ -53,9 +53,6 @@ public sealed class ClusterRequests
     /// <summary>Counts the keys that were created or changed after a commit. For the administrator of the host, who makes backups.</summary>
     public ulong CountKeysAfter(ulong sequence) => (ulong)_state.Objects.CountKeysAfter(sequence);
 
-    /// <inheritdoc cref="ClusterView.LastChange"/>
-    public ulong LastChange => _state.LastChange;
-
     /// <summary>Returns the settings that admins can change. For logged-in users.</summary>
     public Outcome<ClusterSettings> GetSettings(CallingInstance caller)
     {

@@ -78,7 +78,7 @@ public sealed class KeyPartnerRequests
     /// <param name="address">Any address from that cluster.</param>
     public ValueTask<Outcome> EnrolAsync(CallingInstance caller, string name, ReadOnlyMemory<byte> address, CancellationToken cancel)
     {
-        var partner = new KeyPartner(name, KeyAddress.TryRead(address, out KeyAddress? read) ? read.Cluster : default);
+        var partner = new KeyPartner(name, KeyAddress.Read(address)?.Cluster ?? default);
 
         // The log contains the key, because the same name can be used again for another cluster.
         return _enrolments.ChangeAsync(

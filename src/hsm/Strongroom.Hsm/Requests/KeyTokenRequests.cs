@@ -66,11 +66,10 @@ public sealed partial class KeyTokenRequests
     }
 
     /// <summary>Returns the first key under which the KMS encrypts its own records. Metadata keys are the only keys that leave the HSM.</summary>
-    public Outcome GetMetadataKey(CallingInstance caller, IBufferWriter<byte> output) => RunLogged(caller, Events.GetMetadataKey, null, () =>
+    public Outcome GetMetadataKey(CallingInstance caller, IBufferWriter<byte> output) => RevealMetadataKeys(caller, () =>
         {
             using SecretBuffer key = _secrets.Derive("metadata");
             output.Write(key.Span);
-            return Outcome.Ok;
         });
 
     /// <summary>Writes the metadata keys of the epochs 2 to newest, each as its epoch (8 bytes) and the key.</summary>
@@ -78,7 +77,7 @@ public sealed partial class KeyTokenRequests
     {
         // The epochs are listed before the caller is checked. So an identity never gets the key of an epoch from after its withdrawal.
         ulong[] epochs = MetadataEpochs(newest);
-        return RunLogged(caller, Events.GetMetadataKey, null, () =>
+        return RevealMetadataKeys(caller, () =>
         {
             foreach (ulong epoch in epochs)
             {
@@ -87,8 +86,6 @@ public sealed partial class KeyTokenRequests
                 output.Advance(sizeof(ulong));
                 output.Write(key.Span);
             }
-
-            return Outcome.Ok;
         });
     }
 
@@ -368,12 +365,16 @@ public sealed partial class KeyTokenRequests
         return done;
     }
 
-    private Outcome RunLogged(CallingInstance caller, DetailEvent kind, KmsCall? call, Func<Outcome> work)
+    private Outcome RevealMetadataKeys(CallingInstance caller, Action write)
     {
         Outcome permitted = _ring.Admit(caller);
-        Outcome done = permitted.IsOk ? work() : permitted;
-        _journal.Management(caller, kind, call?.ToString(), done.Rv);
-        return done;
+        if (permitted.IsOk)
+        {
+            write();
+        }
+
+        _journal.Management(caller, Events.GetMetadataKey, detail: null, permitted.Rv);
+        return permitted;
     }
 
     /// <summary>A use of a token's key, as the audit log and the metrics name it.</summary>

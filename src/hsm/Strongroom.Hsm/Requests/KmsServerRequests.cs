@@ -68,9 +68,6 @@ public sealed class KmsServerRequests
             : permitted.Cause;
     }
 
-    /// <summary>Whether the KMS's keys would be lost if an HSM were removed, although the cluster has other HSMs.</summary>
-    public bool IsOnlyHolder(string hsm) => _epochs.IsOnlyHolder(hsm);
-
     /// <inheritdoc cref="TokenEpochs.IsHolder"/>
     public bool IsHolder => _epochs.IsHolder;
 

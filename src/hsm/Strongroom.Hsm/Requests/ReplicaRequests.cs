@@ -135,7 +135,7 @@ public sealed class ReplicaRequests
             return new Import(_names.Of(user), ObjectHandle.None, [], () => Refuse(user)) { User = user with { Generation = RandomNumber.Draw() } };
         }
 
-        HsmObject item = ObjectRecord.Read(sent.Path, version: 0, content.Span.ToArray());
+        HsmObject item = ObjectRecord.Read(sent.Path, content.Span.ToArray());
         if (item.Sealed is null)
         {
             return new Import(_names.Of(item, []), item.Handle, ObjectRecord.Write(item), () => Refuse(item));

@@ -80,17 +80,14 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
             return (this with { TrustedGcmUnwrap = false }).Write(); // That setting has its own record.
         }
 
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(2);
         if (this == new ClusterSettings(Pkcs1Decryption)) // All other settings have their default values.
         {
-            writer.WriteInt32(FormatOfPkcs1Alone);
-            writer.WriteBoolean(Pkcs1Decryption);
+            return RecordCbor.Write(length: 2, FormatOfPkcs1Alone, writer => writer.WriteBoolean(Pkcs1Decryption));
         }
-        else
+
+        ClusterSetting[] changed = [.. ClusterSetting.All.Where(setting => setting.Show(this) != setting.Show(Default))];
+        return RecordCbor.Write(length: 2, Format, writer =>
         {
-            ClusterSetting[] changed = [.. ClusterSetting.All.Where(setting => setting.Show(this) != setting.Show(Default))];
-            writer.WriteInt32(Format);
             writer.WriteStartMap(changed.Length);
             foreach (ClusterSetting setting in changed)
             {
@@ -99,10 +96,7 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
             }
 
             writer.WriteEndMap();
-        }
-
-        writer.WriteEndArray();
-        return writer.Encode();
+        });
     }
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>

@@ -92,7 +92,7 @@ public sealed class LiveKeysTests
             KeyType = KeyType.Aes,
             Flags = ObjectFlags.None,
             Owner = new UserId(1),
-            Attributes = AttributeBlob.Empty,
+            Attributes = AttributeBlob.Read([]),
             Version = 1,
         };
 }

@@ -130,7 +130,7 @@ internal sealed class PolicyWorld : IDisposable
             KeyType = null,
             Flags = flags,
             Owner = new UserId(3),
-            Attributes = AttributeBlob.Empty,
+            Attributes = AttributeBlob.Read([]),
         };
         _objects.Put(item);
         return item;

@@ -170,15 +170,15 @@ public sealed class SharingTests
         writer.WriteUInt64(7);
         writer.WriteInt32(0);
         writer.WriteInt64(1000);
-        writer.WriteByteString(AttributeBlob.Empty.Bytes.Span);
+        writer.WriteByteString(AttributeBlob.Read([]).Bytes.Span);
         writer.WriteNull();
         writer.WriteEndArray();
-        HsmObject old = ObjectRecord.Read("objects/0000000000000009", 5, writer.Encode());
+        HsmObject old = ObjectRecord.Read("objects/0000000000000009", writer.Encode());
         Assert.Equal((new UserId(3), new UserId(4), 0, 0), (old.Owner, Assert.Single(old.SharedWith), old.ManageQuorum, old.UseQuorum));
-        HsmObject again = ObjectRecord.Read("objects/0000000000000009", 5, ObjectRecord.Write(old with { ManageQuorum = 2, UseQuorum = 3 }));
+        HsmObject again = ObjectRecord.Read("objects/0000000000000009", ObjectRecord.Write(old with { ManageQuorum = 2, UseQuorum = 3 }));
         Assert.Equal((2, 3, old.Creation), (again.ManageQuorum, again.UseQuorum, again.Creation));
         byte[] unknown = ObjectRecord.Write(old);
         unknown[1] = 3;
-        Assert.Throws<FormatException>(() => ObjectRecord.Read("objects/0000000000000009", 5, unknown));
+        Assert.Throws<FormatException>(() => ObjectRecord.Read("objects/0000000000000009", unknown));
     }
 }

@@ -161,9 +161,10 @@ public sealed class KeyPartnerTests : IAsyncLifetime
         using EvpKey drawn = EvpKey.GenerateEc(EcCurve.P384);
         var address = new KeyAddress(partner, drawn.ReadPoint(), _here.Clock.Now.AddDays(1), default);
         await TrustAsync(_there, Sign(KeyAddress.Kind, address.Write()), "false");
-        Assert.False(KeyAddress.TryRead(Sign(KeyAddress.Kind, (address with { Point = new byte[97] }).Write()), out _));
+        Assert.Null(KeyAddress.Read(Sign(KeyAddress.Kind, (address with { Point = new byte[97] }).Write())));
 
-        Assert.True(KeyAddress.TryRead(await AddressAsync(_there), out KeyAddress? to));
+        KeyAddress? to = KeyAddress.Read(await AddressAsync(_there));
+        Assert.NotNull(to);
         Assert.True(KmsKeyId.TryParse($"mrk-{Guid.NewGuid():N}", out KmsKeyId? id));
         Assert.True(Receive(Parcel("SYMMETRIC_DEFAULT", "ENCRYPT_DECRYPT", KeyType.Aes, 32)).IsOk);
         Assert.Equal(Refusals.KeyParcelWrong, Receive(Parcel("SYMMETRIC_DEFAULT", "ENCRYPT_DECRYPT", KeyType.Aes, 16)).Cause);

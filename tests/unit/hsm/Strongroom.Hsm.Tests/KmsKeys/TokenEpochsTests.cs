@@ -1,6 +1,7 @@
 using System.Buffers;
 using Microsoft.Data.Sqlite;
 using Strongroom.Crypto;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KmsKeys;
 using Strongroom.Hsm.KmsState;
@@ -117,7 +118,7 @@ public sealed class TokenEpochsTests
 
         using var keys = new KeyTokenKeys(hsm.Keys.Cluster, new MemoryKeyFile());
         using var other = new TokenKeyExchange(TestHsm.ClusterName, "hsm-othertother", parts.State, keys, parts.Committer);
-        Assert.True(hsm.Module.KmsServers.IsOnlyHolder(TestHsm.HsmName));
+        Assert.True(IsOnlyHolder(parts.State, TestHsm.HsmName));
         Assert.True(await other.FollowAsync(Cancel));
         Assert.False(keys.Has(1));
         await parts.TokenEpochs.FollowAsync(Cancel);
@@ -129,7 +130,7 @@ public sealed class TokenEpochsTests
         Assert.True(await other.FollowAsync(Cancel));
         Assert.True(other.HasConfirmed(1));
         Assert.Equal((1UL, 0), (parts.State.Kms.Holders["hsm-othertother"].Newest, parts.State.Kms.Holders["hsm-othertother"].Answer.Length));
-        Assert.False(hsm.Module.KmsServers.IsOnlyHolder(TestHsm.HsmName));
+        Assert.False(IsOnlyHolder(parts.State, TestHsm.HsmName));
 
         // A new epoch is used only when both HSMs have its key.
         await PassAsync(hsm, TimeSpan.FromDays(31));
@@ -177,6 +178,12 @@ public sealed class TokenEpochsTests
     private static async Task<IReadOnlyList<TokenEpochInfo>> ListAsync(TestHsm hsm) => hsm.Module.KmsServers.ListEpochs((await hsm.AdminAsync()).Caller).Value;
 
     private static async Task<ulong[]> EpochsAsync(TestHsm hsm) => [.. (await ListAsync(hsm)).Select(epoch => epoch.Number)];
+
+    // Whether the KMS's keys would be lost without this HSM, although the cluster has other HSMs.
+    private static bool IsOnlyHolder(ClusterView state, string hsm) =>
+        !state.Kms.Epochs.IsEmpty
+        && !state.Membership.IsAlone
+        && !state.Membership.Members.Keys.Any(other => other != hsm && state.Kms.HasKey(other, state.Kms.SealingEpoch));
 
     private static void Copy(string from, string to)
     {
