@@ -1,9 +1,7 @@
-using System.Text.RegularExpressions;
-
 namespace Strongroom.Deployment;
 
 /// <summary>A cluster's id: <c>cluster-</c> and 11 to 16 characters of [2-7a-zA-Z], as in the CloudHSM v2 API.</summary>
-public readonly partial record struct ClusterId
+public readonly record struct ClusterId
 {
     private ClusterId(string value) => Value = value;
 
@@ -13,10 +11,9 @@ public readonly partial record struct ClusterId
 
     /// <exception cref="RefusalException">The text is not a cluster id.</exception>
     public static ClusterId Parse(string text) =>
-        Pattern().IsMatch(text) ? new(text) : throw new RefusalException($"'{text}' is not a cluster id. A cluster id looks like cluster-abcdefghijk.");
+        ResourceName.IsOf(text, "cluster-")
+            ? new(text)
+            : throw new RefusalException($"'{text}' is not a cluster id. A cluster id looks like cluster-abcdefghijk.");
 
     public override string ToString() => Value;
-
-    [GeneratedRegex("^cluster-[2-7a-zA-Z]{11,16}\\z")]
-    private static partial Regex Pattern();
 }

@@ -1,9 +1,7 @@
-using System.Text.RegularExpressions;
-
 namespace Strongroom.Deployment;
 
 /// <summary>An HSM's id: <c>hsm-</c> and 11 to 16 characters of [2-7a-zA-Z], as in the CloudHSM v2 API.</summary>
-public readonly partial record struct HsmId
+public readonly record struct HsmId
 {
     private HsmId(string value) => Value = value;
 
@@ -13,10 +11,7 @@ public readonly partial record struct HsmId
 
     /// <exception cref="RefusalException">The text is not an HSM id.</exception>
     public static HsmId Parse(string text) =>
-        Pattern().IsMatch(text) ? new(text) : throw new RefusalException($"'{text}' is not an HSM id. An HSM id looks like hsm-abcdefghijk.");
+        ResourceName.IsOf(text, "hsm-") ? new(text) : throw new RefusalException($"'{text}' is not an HSM id. An HSM id looks like hsm-abcdefghijk.");
 
     public override string ToString() => Value;
-
-    [GeneratedRegex("^hsm-[2-7a-zA-Z]{11,16}\\z")]
-    private static partial Regex Pattern();
 }

@@ -14,7 +14,6 @@ public static class ChangeLock
     /// <exception cref="RefusalException">Another command has had the lock for ten minutes.</exception>
     public static async Task<IDisposable> TakeAsync(Layout layout, TimeProvider time, CancellationToken cancel, Action? waits = null)
     {
-        ArgumentNullException.ThrowIfNull(layout);
         Directory.CreateDirectory(layout.Root);
         var poll = new PollTimer(MaxWait, time);
         while (true)

@@ -36,6 +36,19 @@ public sealed class Journal(Layout layout)
         }
     }
 
+    /// <summary>For advice in a status. Empty if the file can't be read, because a finding of its own names it then.</summary>
+    internal JournalEntry[] ReadIfIntact()
+    {
+        try
+        {
+            return Read();
+        }
+        catch (Exception unread) when (unread is RefusalException or IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
     /// <param name="change">Gets null if there is no entry, and returns null to remove it.</param>
     internal void Change(string command, string cluster, Func<JournalEntry?, JournalEntry?> change)
     {
@@ -52,7 +65,7 @@ public sealed class Journal(Layout layout)
         }
         else
         {
-            PrivateFile.Write(_file, JsonSerializer.Serialize(new(JournalRecord.CurrentFormat, entries), JournalJson.Default.JournalRecord) + "\n");
+            PrivateFile.WriteJson(_file, new(JournalRecord.CurrentFormat, entries), JournalJson.Default.JournalRecord);
         }
 
         new EarlierReleases(layout).ForgetProcedures();

@@ -127,10 +127,7 @@ public sealed class Layout(string directory)
     public void Create()
     {
         Directory.CreateDirectory(Root);
-        Directory.CreateDirectory(
-            Client,
-            PrivateFile.OwnerOnlyDirectory | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute
-        );
+        Directory.CreateDirectory(Client, PrivateFile.EveryoneExecutes);
         Directory.CreateDirectory(Programs);
         foreach (var folder in (string[])[Ceremony, Customer, Clusters, Hsms])
         {

@@ -11,6 +11,9 @@ public static class PrivateFile
     public const UnixFileMode OwnerOnlyDirectory = OwnerOnly | UnixFileMode.UserExecute;
     public const UnixFileMode Everyone = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
+    /// <summary>0755, for scripts and folders that every user needs.</summary>
+    internal const UnixFileMode EveryoneExecutes = Everyone | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+
     /// <summary>Replaces <paramref name="path"/> by a file that contains <paramref name="text"/> in UTF-8. The file is durable when this returns.</summary>
     public static void Write(string path, string text, UnixFileMode mode = OwnerOnly) => DurableFile.Replace(path, Encoding.UTF8.GetBytes(text), mode);
 

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Procedures;
 
 namespace Strongroom.Deployment.Upgrades;
@@ -15,7 +16,7 @@ internal static class RestoreMarkers
             var cluster = Path.GetFileName(folder);
             var fingerprint = Path.Combine(folder, Fingerprint);
             var options = File.ReadAllText(Path.Combine(folder, Options)).Split('\0');
-            var isLoaded = DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.Cluster == cluster && layout.HasJoined(hsm.Id));
+            var isLoaded = ClusterRestore.HasLoaded(layout, cluster);
             var entry = new JournalEntry(LoadedBackup.Command, cluster, options, "load the backup") { IsPaused = isLoaded };
 
             // Accepting a restore deleted only the fingerprint. So a loaded backup without one is finished.

@@ -105,14 +105,7 @@ public static class BackupFindings
     // The KMS of an interrupted restore waits only for the next step. Replacing an endpoint or deleting the KMS would be wrong.
     private static string? ToContinueRestore(Layout layout, string cluster)
     {
-        try
-        {
-            var entry = new Journal(layout).Find(LoadedBackup.Command, cluster);
-            return entry is { IsInterrupted: true } ? $"The restore has not finished. To continue, run:\n{entry.CommandToContinue(layout)}" : null;
-        }
-        catch (Exception unread) when (unread is RefusalException or IOException or UnauthorizedAccessException)
-        {
-            return null; // Another finding names the file.
-        }
+        var entry = Array.Find(new Journal(layout).ReadIfIntact(), open => open.Command == LoadedBackup.Command && open.Cluster == cluster);
+        return entry is { IsInterrupted: true } ? $"The restore has not finished. To continue, run:\n{entry.CommandToContinue(layout)}" : null;
     }
 }

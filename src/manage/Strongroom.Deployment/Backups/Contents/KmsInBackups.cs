@@ -72,7 +72,6 @@ public sealed class KmsInBackups(Layout layout)
     /// <returns>False if the deployment keeps its KMS of this cluster, or if the KMS of another cluster waits there.</returns>
     public bool TryReserve(DeployedCluster cluster, bool replacesKms = false)
     {
-        ArgumentNullException.ThrowIfNull(cluster);
         var hasSameKms = _kms.Read()?.Cluster == cluster.Cluster;
         if ((hasSameKms && !replacesKms) || FindOtherWaiting(cluster.Cluster) is not null)
         {
@@ -101,7 +100,6 @@ public sealed class KmsInBackups(Layout layout)
     /// <returns>The folder that has their files now. Null if nothing was moved.</returns>
     public string? SetAside(TimeProvider time)
     {
-        ArgumentNullException.ThrowIfNull(time);
         var inTheWay = ListFoldersInTheWay();
         var keepsKms = inTheWay is ["kms", ..] && _kms.Read() is not null && !ReplacesKms;
         if (inTheWay is [] || keepsKms)

@@ -36,9 +36,18 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
         }
 
         var description = await backup;
-        var proof = await FindProofAsync(control, file, cancel);
-        var signature = proof is null ? null : await FindSignatureAsync(control, proof, cancel);
-        return description with { Proof = proof, Signature = signature, UnusableKeys = await CountUnusableKeysAsync(control, cancel) };
+
+        // An HSM of an earlier release refuses this. Its backup can be restored, but can't stop an old disk.
+        var proved = await UnlessRefusedAsync(control.ProveBackupAsync(file, cancel));
+
+        // Refused if the HSM runs an earlier release, or if another epoch has just begun.
+        var signed = proved is null ? null : await UnlessRefusedAsync(control.SignBackupAsync(proved.Value.Proof, cancel));
+        return description with
+        {
+            Proof = proved is null ? null : Convert.ToBase64String(proved.Value.Proof.Span),
+            Signature = signed is null ? null : Convert.ToBase64String(signed.Value.Proof.Span),
+            UnusableKeys = await CountUnusableKeysAsync(control, cancel),
+        };
     }
 
     /// <summary>Counts the keys in an HSM's last backup that it could not decrypt. Before release 0.10, HSMs made no such backups.</summary>
@@ -79,43 +88,21 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
             return description;
         }
 
-        var kmsSequence = await FindKmsSequenceAsync(control, file, cancel);
-        return description with { KmsRecords = reply.KmsRecords, KmsSequence = kmsSequence };
+        // Refused if the HSM runs release 0.1, or has got another root of trust just now. The backup is good anyway.
+        var inspected = await UnlessRefusedAsync(control.InspectBackupAsync(file, cancel));
+        return description with { KmsRecords = reply.KmsRecords, KmsSequence = inspected?.KmsSequence };
     }
 
-    private static async Task<string?> FindProofAsync(ControlClient control, string file, CancellationToken cancel)
+    private static async Task<T?> UnlessRefusedAsync<T>(Task<T> request)
+        where T : struct
     {
         try
         {
-            return Convert.ToBase64String((await control.ProveBackupAsync(file, cancel)).Proof.Span);
+            return await request;
         }
         catch (HsmRefusedException)
         {
-            return null; // The HSM runs an earlier release. The backup can be restored, but can't stop an old disk.
-        }
-    }
-
-    private static async Task<string?> FindSignatureAsync(ControlClient control, string proof, CancellationToken cancel)
-    {
-        try
-        {
-            return Convert.ToBase64String((await control.SignBackupAsync(Convert.FromBase64String(proof), cancel)).Proof.Span);
-        }
-        catch (HsmRefusedException)
-        {
-            return null; // The HSM runs an earlier release, or another epoch has just begun.
-        }
-    }
-
-    private static async Task<ulong?> FindKmsSequenceAsync(ControlClient control, string file, CancellationToken cancel)
-    {
-        try
-        {
-            return (await control.InspectBackupAsync(file, cancel)).KmsSequence;
-        }
-        catch (HsmRefusedException)
-        {
-            return null; // The HSM runs release 0.1, or has got another root of trust just now. The backup is good anyway.
+            return null;
         }
     }
 }

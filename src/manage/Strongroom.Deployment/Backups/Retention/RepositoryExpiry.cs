@@ -20,11 +20,7 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
     /// <returns>The number of backups that are due, but that the credentials may not delete. Locked backups do not count.</returns>
     public async Task<int> RunAsync(bool isDryRun, CancellationToken cancel)
     {
-        if (keptDays is < 0 or > 3650)
-        {
-            throw new RefusalException($"Backups can be kept for 0 to 3650 days, not for {keptDays}.");
-        }
-
+        LostBackups.RequireValidKeptDays(keptDays);
         try
         {
             using var repository = BackupRepositories.Open(settings);
@@ -108,12 +104,9 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
             }
         }
 
-        // These are left by probes, and by deployments whose deletion was interrupted or has nothing left to delete.
-        var ids = listed.Select(backup => backup.Id).ToHashSet();
-        var leftOvers = files.GroupBy(file => file.Name).Where(group => !isDryRun && IsLeftOver(Notices.OriginalOf(group.Key), ids));
-        foreach (var leftOver in leftOvers.Where(group => group.All(file => now - file.Written >= ExtraKept)))
+        if (!isDryRun)
         {
-            await TryDeleteAsync(repository, [leftOver.Key], cancel);
+            await DeleteLeftOversAsync(repository, files, listed, now, cancel);
         }
 
         ListedBackup.RequireComplete(listed, settings.Store);
@@ -153,6 +146,23 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
 
         TimeSpan? AgeOfNotice(ListedBackup backup, string ending) =>
             now - versions[backup.Id + ending].FirstOrDefault(file => file is { Version: null, Bytes: 0 })?.Written;
+    }
+
+    // These are left by probes, and by deployments whose deletion was interrupted or has nothing left to delete.
+    private static async Task DeleteLeftOversAsync(
+        IBackupRepository repository,
+        IEnumerable<StoredFile> files,
+        ListedBackup[] listed,
+        DateTimeOffset now,
+        CancellationToken cancel
+    )
+    {
+        var ids = listed.Select(backup => backup.Id).ToHashSet();
+        var leftOvers = files.GroupBy(file => file.Name).Where(group => IsLeftOver(Notices.OriginalOf(group.Key), ids));
+        foreach (var leftOver in leftOvers.Where(group => group.All(file => now - file.Written >= ExtraKept)))
+        {
+            await TryDeleteAsync(repository, [leftOver.Key], cancel);
+        }
     }
 
     private static bool IsLeftOver(string name, HashSet<string> backups)

@@ -98,7 +98,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
                 return (file, new RootKeyCopies(layout).FileOf(maker));
             }
 
-            var manifest = BackupManifest.Parse(await repository.ReadSmallAsync(entry.Backup + BackupManifest.Ending, null, cancel), entry.Backup);
+            var manifest = await BackupManifest.ReadAsync(repository, entry.Backup, cancel);
             var key = manifest.OpenRootKey(_regions.ReadKey(region!)) ?? throw new IOException("the repository does not have its root key");
             return (file, downloads.WriteRootKey(key));
         }

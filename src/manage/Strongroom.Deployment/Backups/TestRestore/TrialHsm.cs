@@ -16,24 +16,16 @@ namespace Strongroom.Deployment.Backups.TestRestore;
 /// The temporary HSM of a backup test. It has its own store and loopback address, and neither a TPM nor receivers for its audit log. It ends with this
 /// process. Its passphrase is random and is never stored, so nobody can open the state directory that a crash leaves.
 /// </summary>
-internal sealed class TrialHsm : IAsyncDisposable
+/// <exception cref="RefusalException">Another test is running.</exception>
+internal sealed class TrialHsm(Layout layout, TimeProvider time) : IAsyncDisposable
 {
     private static readonly TimeSpan Within = TimeSpan.FromMinutes(2);
 
-    private readonly TrialHsmFolder _folder;
-    private readonly TimeProvider _time;
-    private readonly IDisposable _heldLock;
-    private readonly IPAddress _address;
+    private readonly TrialHsmFolder _folder = new(layout);
+    private readonly IPAddress _address = HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet());
+    private readonly IDisposable _heldLock = new TrialHsmFolder(layout).TryLock()
+        ?? throw new RefusalException($"Another backup test is running in {layout.Root}.", "Wait until it has ended.");
     private Process? _process;
-
-    /// <exception cref="RefusalException">Another test is running.</exception>
-    public TrialHsm(Layout layout, TimeProvider time)
-    {
-        _folder = new(layout);
-        _time = time;
-        _address = HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet());
-        _heldLock = _folder.TryLock() ?? throw new RefusalException($"Another backup test is running in {layout.Root}.", "Wait until it has ended.");
-    }
 
     public HsmId Id { get; } = HsmId.New();
 
@@ -60,7 +52,7 @@ internal sealed class TrialHsm : IAsyncDisposable
     /// <summary>Creates the folder, after removing what a killed test has left.</summary>
     public async Task PrepareAsync()
     {
-        await RemoveAsync(_folder, _time);
+        await RemoveAsync(_folder, time);
         _folder.Create();
     }
 
@@ -70,22 +62,16 @@ internal sealed class TrialHsm : IAsyncDisposable
     {
         var passphrase = GC.AllocateArray<byte>(64, pinned: true);
         RandomNumberGenerator.GetItems("0123456789abcdef"u8, passphrase);
-        try
-        {
-            await CreateAsync(passphrase, fipsLike, cancel);
-            var start = HsmProgram.StartInfo(["run", "--state", State, "--exit-with-parent"]);
-            start.RedirectStandardInput = true;
-            start.RedirectStandardOutput = true;
-            start.RedirectStandardError = true;
-            _process = ChildProcess.Start(start);
-            await AwaitStartAsync(_process.StandardError.ReadToEndAsync(CancellationToken.None), cancel);
-            await using var control = new ControlClient(Socket);
-            await control.UnsealAsync(passphrase, cancel);
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(passphrase);
-        }
+        using var clearedPassphrase = new ClearedBytes(passphrase);
+        await CreateAsync(passphrase, fipsLike, cancel);
+        var start = HsmProgram.StartInfo(["run", "--state", State, "--exit-with-parent"]);
+        start.RedirectStandardInput = true;
+        start.RedirectStandardOutput = true;
+        start.RedirectStandardError = true;
+        _process = ChildProcess.Start(start);
+        await AwaitStartAsync(_process.StandardError.ReadToEndAsync(CancellationToken.None), cancel);
+        await using var control = new ControlClient(Socket);
+        await control.UnsealAsync(passphrase, cancel);
     }
 
     public async Task<HsmClientOptions> ClientOptionsAsync(DeployedCluster cluster, SslStreamCertificateContext? clientCertificate, CancellationToken cancel)
@@ -108,7 +94,7 @@ internal sealed class TrialHsm : IAsyncDisposable
     public async Task<string> KeepLogAsync(CancellationToken cancel)
     {
         _process!.StandardInput.Close();
-        await _process.WaitForExitAsync(cancel).WaitAsync(Within, _time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _process.WaitForExitAsync(cancel).WaitAsync(Within, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_process is not { HasExited: true, ExitCode: 0 })
         {
             throw new RefusalException("The temporary HSM did not stop cleanly, so its audit log is not a proof.", "Repeat the command.");
@@ -123,7 +109,7 @@ internal sealed class TrialHsm : IAsyncDisposable
         {
             _process?.Kill();
             await (_process?.WaitForExitAsync() ?? Task.CompletedTask);
-            await RemoveAsync(_folder, _time);
+            await RemoveAsync(_folder, time);
         }
         finally
         {
@@ -149,7 +135,7 @@ internal sealed class TrialHsm : IAsyncDisposable
 
     private async Task AwaitStartAsync(Task<string> log, CancellationToken cancel)
     {
-        for (var poll = new PollTimer(Within, _time); !log.IsCompleted && !poll.IsOver; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(Within, time); !log.IsCompleted && !poll.IsOver; await poll.PauseAsync(cancel))
         {
             try
             {

@@ -71,6 +71,10 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
         }
     }
 
+    /// <summary>Reads a backup's current manifest, and checks it as <see cref="Parse"/> does.</summary>
+    public static async Task<BackupManifest> ReadAsync(IBackupRepository repository, string id, CancellationToken cancel) =>
+        Parse(await repository.ReadSmallAsync(id + Ending, null, cancel), id);
+
     public byte[] Write() => JsonSerializer.SerializeToUtf8Bytes(this, ManifestJson.Default.BackupManifest);
 
     /// <returns>Null if a passphrase or shares open the backup.</returns>

@@ -34,10 +34,7 @@ public sealed class LostBackups(Layout layout, string named)
         CancellationToken cancel
     )
     {
-        if (keptDays is < 0 or > MaxKeptDays)
-        {
-            throw new RefusalException($"Backups can be kept for 0 to {MaxKeptDays} days, not for {keptDays}.");
-        }
+        RequireValidKeptDays(keptDays);
 
         var settings = RequireRepository();
         var record = ApiFile.ReadFrom(layout);
@@ -172,6 +169,14 @@ public sealed class LostBackups(Layout layout, string named)
         foreach (var notice in known.Where(backup => !backup.IsForeign).Select(backup => backup.Backup + ExpiryRequest.Ending).Where(names.HasNotice))
         {
             await repository.WithdrawAsync(notice, cancel);
+        }
+    }
+
+    internal static void RequireValidKeptDays(int keptDays)
+    {
+        if (keptDays is < 0 or > MaxKeptDays)
+        {
+            throw new RefusalException($"Backups can be kept for 0 to {MaxKeptDays} days, not for {keptDays}.");
         }
     }
 

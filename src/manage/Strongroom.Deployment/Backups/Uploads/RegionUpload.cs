@@ -35,15 +35,14 @@ internal static class RegionUpload
             Shares = BackupShares.Read(file),
             IdentityCa = IdentityCaId.OfHsm(layout, backup.Hsm),
         };
-        var name = backup.Backup + BackupManifest.Ending;
         try
         {
-            await repository.UploadAsync(name, manifest.Write(), cancel);
+            await repository.UploadAsync(backup.Backup + BackupManifest.Ending, manifest.Write(), cancel);
         }
         catch (OverwriteRefusedException)
         {
             // The manifest of an interrupted attempt has another nonce, but is as good.
-            var earlier = BackupManifest.Parse(await repository.ReadSmallAsync(name, null, cancel), backup.Backup);
+            var earlier = await BackupManifest.ReadAsync(repository, backup.Backup, cancel);
             var isSame = earlier.Backup.Sha256 == stored.Sha256 && earlier.RegionKeyId == manifest.RegionKeyId;
             if (!isSame || (rootKey is not null && !earlier.CheckRootKey(regionKey)))
             {

@@ -53,7 +53,7 @@ internal static class RepositoryProbe
             BackupManifest? manifest = null;
             try
             {
-                manifest = BackupManifest.Parse(await repository.ReadSmallAsync(id + BackupManifest.Ending, null, cancel), id);
+                manifest = await BackupManifest.ReadAsync(repository, id, cancel);
                 if (manifest.CheckRootKey(key) || manifest.RegionKeyId == BackupManifest.IdOf(key))
                 {
                     return null;

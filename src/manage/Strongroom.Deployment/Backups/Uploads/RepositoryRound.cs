@@ -174,7 +174,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
     // A backup of this deployment's cluster keeps its region if that region uses this repository. Other backups are listed in the repository's region.
     private async Task<BackupEntry> ReadForeignAsync(RegionRecord settings, string id, bool isAnnounced, CancellationToken cancel)
     {
-        var manifest = BackupManifest.Parse(await repository.ReadSmallAsync(id + BackupManifest.Ending, null, cancel), id);
+        var manifest = await BackupManifest.ReadAsync(repository, id, cancel);
         var backup = manifest.Backup with { Policy = null, PolicyIds = null };
         backup = SizeOf(backup) > MaxEntryBytes ? backup with { Tags = [] } : backup;
         if (SizeOf(backup) > MaxEntryBytes)

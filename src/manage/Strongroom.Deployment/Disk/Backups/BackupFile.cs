@@ -14,7 +14,7 @@ public sealed record BackupFile(string Cluster, string Hsm, string Mode, string 
     /// <summary>Marks the name of a backup that has one side of a fork. It says nothing about how well the cluster is backed up.</summary>
     internal const string ForkInfix = "-fork-";
 
-    internal const string WithKms = "3";
+    private const string WithKms = "3";
     private const int MaxLineLength = 256;
 
     /// <summary>Whether the backup contains the KMS whose keys the cluster makes.</summary>
@@ -42,20 +42,18 @@ public sealed record BackupFile(string Cluster, string Hsm, string Mode, string 
     /// <exception cref="RefusalException">The file can't be read, or is not a backup.</exception>
     public static BackupFile Read(string path)
     {
-        var buffer = new byte[MaxLineLength];
-        int length;
+        ReadOnlySpan<byte> start;
         try
         {
-            using var file = File.OpenRead(path);
-            length = file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
+            start = ReadStart(path, MaxLineLength);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new RefusalException($"{path} can't be read: {error.Message}", inner: error);
         }
 
-        var end = Array.IndexOf(buffer, (byte)'\n', 0, length);
-        var words = end < 0 ? [] : Encoding.ASCII.GetString(buffer, 0, end).Split(' ');
+        var end = start.IndexOf((byte)'\n');
+        var words = end < 0 ? [] : Encoding.ASCII.GetString(start[..end]).Split(' ');
         if (words is not ["strongroom-backup", var form, var cluster, var hsm, var mode, var root, var time] || form is not ("1" or "2" or WithKms))
         {
             throw new RefusalException($"{path} is not a backup that this version can read.");
@@ -67,6 +65,13 @@ public sealed record BackupFile(string Cluster, string Hsm, string Mode, string 
             LacksKms = form == "2",
             Made = DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var made) ? made : null,
         };
+    }
+
+    internal static ReadOnlySpan<byte> ReadStart(string path, int maxBytes)
+    {
+        var buffer = new byte[maxBytes];
+        using var file = File.OpenRead(path);
+        return buffer.AsSpan(0, file.ReadAtLeast(buffer, maxBytes, throwOnEndOfStream: false));
     }
 
     /// <summary>Creates or empties the file for a download. Only its owner can read it.</summary>

@@ -8,11 +8,5 @@ public static class BackupFingerprint
     // The start of a backup contains its cluster, its time and its random key.
     private const int IdentifyingBytes = 4096;
 
-    public static string Of(string backup)
-    {
-        var start = new byte[IdentifyingBytes];
-        using var file = File.OpenRead(backup);
-        var length = file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
-        return Convert.ToHexStringLower(SHA256.HashData(start.AsSpan(0, length)));
-    }
+    public static string Of(string backup) => Convert.ToHexStringLower(SHA256.HashData(BackupFile.ReadStart(backup, IdentifyingBytes)));
 }

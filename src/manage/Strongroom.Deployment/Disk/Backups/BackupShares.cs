@@ -13,9 +13,7 @@ public sealed record BackupShares(string Set, int Threshold)
     /// <returns>Null if the frame does not describe shares.</returns>
     public static BackupShares? Read(string path)
     {
-        var buffer = new byte[MaxBytes];
-        using var file = File.OpenRead(path);
-        var start = buffer.AsSpan(0, file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false));
+        var start = BackupFile.ReadStart(path, MaxBytes);
         var frames = start[(start.IndexOf((byte)'\n') + 1)..];
         try
         {

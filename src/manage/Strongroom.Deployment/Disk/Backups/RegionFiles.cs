@@ -23,7 +23,6 @@ public sealed class RegionFiles(Layout layout)
     /// <param name="hsms">The cluster's HSMs. One of them writes the backup.</param>
     public static string NewBackup(Layout layout, string region, IEnumerable<HsmRecord> hsms)
     {
-        ArgumentNullException.ThrowIfNull(layout);
         new RootKeyCopies(layout).Keep(hsms);
         Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
         return Path.Combine(layout.RegionBackups(region), $"backup-{ResourceName.Draw()}.backup");
@@ -76,11 +75,8 @@ public sealed class RegionFiles(Layout layout)
     }
 
     /// <summary>The region of a cluster's automatic backups. It is the home region if no account owns it.</summary>
-    public string RegionOf(DeployedCluster cluster)
-    {
-        ArgumentNullException.ThrowIfNull(cluster);
-        return new ApiRecordFile(layout).Read().Find(cluster.Cluster) is { Deleted: null, Account: not Ownership.Nobody } entry ? entry.Region : HomeRegion;
-    }
+    public string RegionOf(DeployedCluster cluster) =>
+        new ApiRecordFile(layout).Read().Find(cluster.Cluster) is { Deleted: null, Account: not Ownership.Nobody } entry ? entry.Region : HomeRegion;
 
     internal IEnumerable<string> ListClustersOf(string region) =>
         DeploymentFile.Read(layout).Clusters.Where(cluster => TargetOf(RegionOf(cluster)) == region).Select(cluster => cluster.Cluster);

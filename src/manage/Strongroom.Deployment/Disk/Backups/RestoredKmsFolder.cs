@@ -85,15 +85,7 @@ internal sealed class RestoredKmsFolder(Layout layout)
     }
 
     /// <summary>Lets the moved XKS proxy serve.</summary>
-    public void ReleaseProxy()
-    {
-        var hold = XksSetup.FileOf(layout).HoldFile;
-        if (File.Exists(hold))
-        {
-            File.Delete(hold);
-            DiskSync.DirectoryOf(hold);
-        }
-    }
+    public void ReleaseProxy() => IfPresent.DeleteFileDurably(XksSetup.FileOf(layout).HoldFile);
 
     public void MoveServerFolders()
     {

@@ -10,7 +10,6 @@ public sealed record StoredBackup(string Cluster, long Bytes, DateTimeOffset Wri
     /// <summary>The backups that commands and the CloudHSM API made, including copies in other regions and in repositories outside DIR.</summary>
     public static IEnumerable<StoredBackup> All(Layout layout)
     {
-        ArgumentNullException.ThrowIfNull(layout);
         var ofRegions = IfPresent.ListFolders(layout.Regions).Select(region => Path.Combine(region, "backups"));
         var folders = ofRegions.Prepend(layout.Backups).Where(Directory.Exists);
         var local = folders.SelectMany(folder => new DirectoryInfo(folder).EnumerateFiles()).Select(Read);
@@ -23,9 +22,7 @@ public sealed record StoredBackup(string Cluster, long Bytes, DateTimeOffset Wri
     // Recognizes a backup by its first line, which names the cluster. Null if the file is not a backup.
     private static StoredBackup? Read(FileInfo file)
     {
-        var head = new byte[128];
-        using var backup = File.OpenHandle(file.FullName);
-        var words = Encoding.ASCII.GetString(head, 0, RandomAccess.Read(backup, head, 0)).Split(' ');
+        var words = Encoding.ASCII.GetString(BackupFile.ReadStart(file.FullName, maxBytes: 128)).Split(' ');
         return words is [Head, _, var cluster, ..] ? new StoredBackup(cluster, file.Length, file.LastWriteTimeUtc) : null;
     }
 }

@@ -14,8 +14,6 @@ namespace Strongroom.Deployment.Disk.Clients;
 /// </summary>
 public static class EndpointEnvironment
 {
-    private const UnixFileMode Executable = PrivateFile.Everyone | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
-
     // As in the names of the variables AWS_ENDPOINT_URL_….
     private static readonly string[] Services = ["STS", "CLOUDHSM_V2", "KMS"];
 
@@ -86,7 +84,7 @@ public static class EndpointEnvironment
         ];
         ApplicationFile.WriteIfChanged(layout, files.Environment, string.Join('\n', lines) + "\n", PrivateFile.OwnerOnly);
         var wrapper = only is null ? Wrapper : WrapperFor(only);
-        ApplicationFile.WriteIfChanged(layout, Path.Combine(layout.Programs, "aws"), wrapper, Executable);
+        ApplicationFile.WriteIfChanged(layout, Path.Combine(layout.Programs, "aws"), wrapper, PrivateFile.EveryoneExecutes);
         ShellEnvironment.IncludeEndpoint(layout);
     }
 

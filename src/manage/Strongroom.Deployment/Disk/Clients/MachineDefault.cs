@@ -9,9 +9,6 @@ public sealed class MachineDefault(string folder = MachineDefault.UsualFolder)
 {
     public const string UsualFolder = "/opt/cloudhsm/etc";
 
-    private const UnixFileMode Searchable =
-        PrivateFile.OwnerOnlyDirectory | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
-
     private static readonly string[] Clients = ["pkcs11", "openssl-provider", "dyn", "jce", "cli"];
 
     private IEnumerable<string> Files => Clients.Select(client => Path.Combine(folder, $"cloudhsm-{client}.cfg"));
@@ -57,7 +54,7 @@ public sealed class MachineDefault(string folder = MachineDefault.UsualFolder)
         if (!Directory.Exists(path))
         {
             CreateFolder(Path.GetDirectoryName(path)!);
-            Directory.CreateDirectory(path).UnixFileMode = Searchable;
+            Directory.CreateDirectory(path).UnixFileMode = PrivateFile.EveryoneExecutes;
         }
     }
 }

@@ -28,9 +28,7 @@ public sealed class CustomerAuthority(string folder)
         var subject = new X500DistinguishedNameBuilder();
         subject.AddCommonName(name);
         var request = new CertificateRequest(subject.Build(), key, HashAlgorithmName.SHA384);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
-        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
+        CeremonyRoots.AddAuthority(request, pathLength: null);
         using var certificate = request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(Years));
         PrivateFile.Write(KeyFile, AuthorityKeyFile.Export(key, passphrase));
         PrivateFile.Write(CertificateFile, certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);

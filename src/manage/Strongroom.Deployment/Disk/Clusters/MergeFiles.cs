@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 
@@ -81,15 +80,6 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
 
     private string KeyOf(SharedSetting setting) => $"{setting.Name} {Path.GetRelativePath(layout.Root, setting.FileName)}";
 
-    private Dictionary<string, CommonValue> ReadCommon()
-    {
-        try
-        {
-            return File.Exists(CommonFile) ? SavedJson.Read(CommonFile, SharingJson.Default.DictionaryStringCommonValue) ?? [] : [];
-        }
-        catch (JsonException)
-        {
-            return []; // Without it, two different values are a conflict. So nothing is overwritten.
-        }
-    }
+    // A damaged file counts as empty. Two different values are then a conflict, so nothing is overwritten.
+    private Dictionary<string, CommonValue> ReadCommon() => IfPresent.ReadJsonIfValid(CommonFile, SharingJson.Default.DictionaryStringCommonValue) ?? [];
 }

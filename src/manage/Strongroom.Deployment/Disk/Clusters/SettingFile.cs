@@ -12,12 +12,19 @@ namespace Strongroom.Deployment.Disk.Clusters;
 internal static class SettingFile
 {
     /// <summary>Replaces or adds a member of a file that has other members. The rest of the file stays, including comments.</summary>
-    public static void WriteMember(string file, string name, JsonNode? value)
+    public static void WriteMember(string file, string name, JsonNode? value) => WriteMemberJson(file, name, value?.ToJsonString() ?? "null", mayAdd: true);
+
+    /// <exception cref="JsonException">The member is missing, and may not be added.</exception>
+    public static void WriteMemberJson(string file, string name, string json, bool mayAdd)
     {
         var text = SavedText.ToUtf8(File.ReadAllBytes(file));
-        var json = value?.ToJsonString() ?? "null";
         var (start, end) = FindValue(text, name);
         var isPresent = start < end;
+        if (!isPresent && !mayAdd)
+        {
+            throw new JsonException($"it has no {name}");
+        }
+
         var inserted = isPresent ? json : $"\n  \"{name}\": {json},";
         PrivateFile.Write(file, Encoding.UTF8.GetString(text.AsSpan(0, start)) + inserted + Encoding.UTF8.GetString(text.AsSpan(end)));
     }
@@ -66,7 +73,7 @@ internal static class SettingFile
     public static DateTime LastChangeOf(DeploymentRecords records) => File.GetLastWriteTimeUtc(Path.Combine(records.Folder, DeploymentRecords.FileName));
 
     /// <summary>The start and end of a member's value, including its quotation marks. If it is missing, both are the place after the first brace.</summary>
-    public static (int Start, int End) FindValue(ReadOnlySpan<byte> text, string name)
+    private static (int Start, int End) FindValue(ReadOnlySpan<byte> text, string name)
     {
         var reader = new Utf8JsonReader(text, new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
         reader.Read();

@@ -38,8 +38,6 @@ public static class UsageFile
     /// <param name="now">The current moment, without operations.</param>
     public static UsageRecord Add(UsageRecord before, UsageMark now, IEnumerable<UsageSnapshot> clusters)
     {
-        ArgumentNullException.ThrowIfNull(before);
-        ArgumentNullException.ThrowIfNull(now);
         var month = now.Time.UtcDateTime.ToString("yyyy-MM", CultureInfo.InvariantCulture);
         var hours = before.Last is { } last ? SecondsBetween(last, now) / SecondsOfHour : 0;
         var months = before.Months.ToList();

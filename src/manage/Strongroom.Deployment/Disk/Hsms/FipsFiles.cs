@@ -23,17 +23,7 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
         ];
 
     /// <summary>Returns an HSM's provider. Null if none, or if hsm.json is damaged. The HSM reports that.</summary>
-    public static FipsFiles? Of(Layout layout, HsmId hsm)
-    {
-        try
-        {
-            return Parse(SavedJson.ReadNode(layout.HsmSettings(hsm))?["fips"]);
-        }
-        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException)
-        {
-            return null;
-        }
-    }
+    public static FipsFiles? Of(Layout layout, HsmId hsm) => IfPresent.ReadPartIfValid(layout.HsmSettings(hsm), settings => Parse(settings["fips"]));
 
     /// <summary>Returns the provider that <c>strongroom fips enable</c> has chosen for new HSMs, or null.</summary>
     /// <exception cref="RefusalException">The file is damaged.</exception>

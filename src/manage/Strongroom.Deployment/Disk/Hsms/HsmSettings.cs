@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text;
 using System.Text.Json;
 using Strongroom.Deployment.Disk.Clusters;
 
@@ -10,17 +9,11 @@ internal static class HsmSettings
 {
     private const string Address = "address";
 
-    /// <returns>Null if the file does not exist or has no valid address.</returns>
+    /// <returns>Null if the file does not exist or has no valid address. The HSM itself reports that.</returns>
     public static string? ReadAddress(Layout layout, HsmId hsm)
     {
-        try
-        {
-            return IPAddress.TryParse(SavedJson.ReadNode(layout.HsmSettings(hsm))?[Address]?.GetValue<string>(), out var address) ? address.ToString() : null;
-        }
-        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException)
-        {
-            return null; // The HSM itself reports what is wrong with the file.
-        }
+        var text = IfPresent.ReadPartIfValid(layout.HsmSettings(hsm), settings => settings[Address]?.GetValue<string>());
+        return IPAddress.TryParse(text, out var address) ? address.ToString() : null;
     }
 
     /// <summary>Whether the HSM's disk has room for the rest of its audit log.</summary>
@@ -55,16 +48,7 @@ internal static class HsmSettings
         var file = layout.HsmSettings(hsm);
         try
         {
-            var text = SavedText.ToUtf8(File.ReadAllBytes(file));
-            var (start, end) = SettingFile.FindValue(text, field);
-            var isPresent = start < end;
-            if (!isPresent && !mayAdd)
-            {
-                throw new JsonException($"it has no {field}");
-            }
-
-            var value = isPresent ? json : $"\n  \"{field}\": {json},";
-            PrivateFile.Write(file, $"{Encoding.UTF8.GetString(text.AsSpan(0, start))}{value}{Encoding.UTF8.GetString(text.AsSpan(end))}");
+            SettingFile.WriteMemberJson(file, field, json, mayAdd);
         }
         catch (Exception broken) when (broken is IOException or JsonException)
         {

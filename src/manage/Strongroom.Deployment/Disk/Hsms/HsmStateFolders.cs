@@ -58,14 +58,7 @@ public sealed class HsmStateFolders(Layout layout)
     public DateTimeOffset MarkedAt(HsmId hsm, UnfinishedCommand command) => File.GetLastWriteTimeUtc(PathOf(layout.Hsm(hsm), command));
 
     /// <summary>Deletes the mark durably, so that the next command is not taken for a repetition.</summary>
-    public void Unmark(HsmId hsm, UnfinishedCommand command)
-    {
-        if (IsMarked(hsm, command))
-        {
-            File.Delete(PathOf(layout.Hsm(hsm), command));
-            DiskSync.Directory(layout.Hsm(hsm));
-        }
-    }
+    public void Unmark(HsmId hsm, UnfinishedCommand command) => IfPresent.DeleteFileDurably(PathOf(layout.Hsm(hsm), command));
 
     private static string PathOf(string folder, UnfinishedCommand command)
     {

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace Strongroom.Deployment.Disk.Hsms;
@@ -20,12 +19,11 @@ public static class RootOfTrustFiles
 
     /// <summary>Returns the names of all holders of an HSM's shares and the number that is needed, or null if it has no shares.</summary>
     public static (string[] Holders, int Threshold)? HoldersOf(string stateDirectory) =>
-        ReadAs(stateDirectory, file =>
+        ReadAs<(string[], int)?>(stateDirectory, file =>
             file["shares"]?["set"] is { } set && set["holders"] is JsonArray holders
-                ? Tuple.Create(holders.Select(holder => (string?)holder?["name"] ?? "").ToArray(), (int?)set["threshold"] ?? 0)
+                ? ([.. holders.Select(holder => (string?)holder?["name"] ?? "")], (int?)set["threshold"] ?? 0)
                 : null
-        )
-            ?.ToValueTuple();
+        );
 
     /// <summary>Returns the PCRs that bind an HSM's key, and whether each is measured. Null without a TPM.</summary>
     /// <remarks>A PCR without a measurement has the same value in all bytes.</remarks>
@@ -73,13 +71,15 @@ public static class RootOfTrustFiles
     public static string SetFileAt(string path) => Directory.Exists(path) ? Path.Combine(path, "share-set.json") : path;
 
     /// <summary>Returns the id in a share-set.json, or null if it can't be read. The path can also name its folder.</summary>
-    internal static string? ReadSetId(string path) => ReadFile(SetFileAt(path), file => file["id"]?.GetValue<string>());
+    internal static string? ReadSetId(string path) => IfPresent.ReadPartIfValid(SetFileAt(path), file => file["id"]?.GetValue<string>());
 
     /// <summary>Returns the text and the id of a share-set.json. The path can also name its folder.</summary>
     /// <exception cref="RefusalException">The file is not a set of shares.</exception>
     internal static (string Json, string Id) ReadSet(string path)
     {
-        var json = ReadFile(SetFileAt(path), file => file["publicKey"] is null || file["holders"] is not JsonArray ? null : file.ToJsonString());
+        var json = IfPresent.ReadPartIfValid(SetFileAt(path), file =>
+            file["publicKey"] is null || file["holders"] is not JsonArray ? null : file.ToJsonString()
+        );
         if (json is null || ReadSetId(path) is not { } id)
         {
             throw new RefusalException($"{SetFileAt(path)} can't be read, or is not the share-set.json that `strongroom shares create` wrote.");
@@ -100,19 +100,6 @@ public static class RootOfTrustFiles
 
     private static string? Read(string stateDirectory, Func<JsonNode, JsonNode?> field) => ReadAs(stateDirectory, file => field(file)?.GetValue<string>());
 
-    private static T? ReadAs<T>(string stateDirectory, Func<JsonNode, T?> field)
-        where T : class => ReadFile(Path.Combine(stateDirectory, "root.json"), field);
-
-    private static T? ReadFile<T>(string path, Func<JsonNode, T?> field)
-        where T : class
-    {
-        try
-        {
-            return File.Exists(path) && SavedJson.ReadNode(path) is { } file ? field(file) : null;
-        }
-        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException)
-        {
-            return null; // The HSM itself reports what is wrong with the file.
-        }
-    }
+    // The HSM itself reports what is wrong with the file.
+    private static T? ReadAs<T>(string stateDirectory, Func<JsonNode, T?> field) => IfPresent.ReadPartIfValid(Path.Combine(stateDirectory, "root.json"), field);
 }

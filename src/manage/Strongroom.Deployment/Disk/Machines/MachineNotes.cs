@@ -16,32 +16,13 @@ internal sealed class MachineNotes(MemberFiles files)
 
     private string ContactFile => Path.Combine(files.Folder, "last-contact");
 
-    public Machine[] ReadMachines()
-    {
-        try
-        {
-            return File.Exists(MachinesFile) ? SavedJson.Read(MachinesFile, MachineJson.Default.MachineArray)! : [];
-        }
-        catch (JsonException)
-        {
-            return []; // The servers write it again.
-        }
-    }
+    // The servers write a damaged file again.
+    public Machine[] ReadMachines() => IfPresent.ReadJsonIfValid(MachinesFile, MachineJson.Default.MachineArray) ?? [];
 
     public void WriteMachines(Machine[] machines) =>
         PrivateFile.WriteIfChanged(MachinesFile, JsonSerializer.Serialize(machines, MachineJson.Default.MachineArray));
 
-    public ForkReport? ReadFork()
-    {
-        try
-        {
-            return File.Exists(ForkFile) ? SavedJson.Read(ForkFile, MachineJson.Default.ForkReport) : null;
-        }
-        catch (Exception unread) when (unread is JsonException or FileNotFoundException)
-        {
-            return null; // The servers write it again.
-        }
-    }
+    public ForkReport? ReadFork() => IfPresent.ReadJsonIfValid(ForkFile, MachineJson.Default.ForkReport);
 
     public void WriteFork(ForkReport report)
     {

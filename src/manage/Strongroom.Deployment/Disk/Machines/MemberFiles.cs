@@ -50,10 +50,9 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
         {
             PrivateFile.Write(LearnerFile, "");
         }
-        else if (File.Exists(LearnerFile))
+        else
         {
-            File.Delete(LearnerFile);
-            DiskSync.DirectoryOf(LearnerFile);
+            IfPresent.DeleteFileDurably(LearnerFile);
         }
     }
 

@@ -35,10 +35,9 @@ public sealed class MemberVolume(string data, string settings)
         {
             Write(FounderFile, "");
         }
-        else if (File.Exists(FounderFile))
+        else
         {
-            File.Delete(FounderFile);
-            DiskSync.DirectoryOf(FounderFile);
+            IfPresent.DeleteFileDurably(FounderFile);
         }
     }
 

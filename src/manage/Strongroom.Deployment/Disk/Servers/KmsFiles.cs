@@ -138,7 +138,6 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
 
     public async Task RotateAsync(Func<byte[], Task> enrol, CancellationToken cancel)
     {
-        ArgumentNullException.ThrowIfNull(enrol);
         using var heldLock = TakeLock();
         await enrol(RenewNextIdentity(isRequested: _ => false));
         await UseNextIdentityAsync(cancel);
@@ -205,6 +204,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     {
         PublicKeyIn(IdentityFile); // throws if the file is damaged
         var key = KeyIn(File.Exists(FirstIdentityFile) ? FirstIdentityFile : IdentityFile);
+        using var clearedKey = new ClearedBytes(key);
         try
         {
             ServerAnchor.Check(Anchor, key, cluster);
@@ -215,10 +215,6 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
                 $"{unopened.Message.TrimEnd('.')}. If this server's identity was ever replaced, {FirstIdentityFile} is missing instead",
                 inner: unopened
             );
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(key);
         }
     }
 
@@ -232,8 +228,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
             DurableFile.Replace(FirstIdentityFile, await File.ReadAllBytesAsync(IdentityFile, cancel), PrivateFile.OwnerOnly);
         }
 
-        File.Move(NextIdentityFile, IdentityFile, overwrite: true);
-        DiskSync.DirectoryOf(IdentityFile);
+        DurableFile.Rename(NextIdentityFile, IdentityFile);
     }
 
     private byte[] PublicKeyIn(string file)

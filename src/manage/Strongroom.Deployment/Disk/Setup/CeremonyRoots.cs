@@ -277,10 +277,11 @@ public sealed class CeremonyRoots(string folder)
         return request;
     }
 
-    private static void AddAuthority(CertificateRequest request, int pathLength)
+    /// <summary>Adds the extensions of a CA. Without a path length, it may certify any number of levels of CAs.</summary>
+    internal static void AddAuthority(CertificateRequest request, int? pathLength)
     {
         request.CertificateExtensions.Add(
-            new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: true, pathLength, critical: true)
+            new X509BasicConstraintsExtension(certificateAuthority: true, pathLength is not null, pathLength ?? 0, critical: true)
         );
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));

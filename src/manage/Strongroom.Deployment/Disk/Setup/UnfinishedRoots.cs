@@ -4,17 +4,8 @@ namespace Strongroom.Deployment.Disk.Setup;
 /// A file that marks a folder while its roots are being created. The process keeps the file open until the roots are complete. If the process ends earlier, the
 /// mark stays. It then shows that the files next to it can't have certified any HSM. An empty mark has no meaning.
 /// </summary>
-internal sealed class UnfinishedRoots : IDisposable
+internal sealed class UnfinishedRoots(string mark, FileStream held) : IDisposable
 {
-    private readonly string _mark;
-    private readonly FileStream _held;
-
-    private UnfinishedRoots(string mark, FileStream held)
-    {
-        _mark = mark;
-        _held = held;
-    }
-
     /// <summary>Whether the folder's roots are incomplete.</summary>
     public static bool AreIn(string folder) => new FileInfo(MarkOf(folder)) is { Exists: true, Length: > 0 };
 
@@ -23,41 +14,41 @@ internal sealed class UnfinishedRoots : IDisposable
     /// <exception cref="RefusalException">Another command is creating roots there.</exception>
     public static UnfinishedRoots Begin(string folder, IReadOnlyCollection<string> files)
     {
-        var roots = new UnfinishedRoots(MarkOf(folder), Hold(folder, "creating"));
-        if (roots._held.Length > 0)
+        var held = Hold(folder, "creating");
+        if (held.Length > 0)
         {
             // Also deletes the temporary files of a killed process.
             var leftOvers = files.SelectMany(file => Directory.GetFiles(folder, file).Concat(Directory.GetFiles(folder, $"{file}.*.new")));
             Array.ForEach([.. leftOvers], File.Delete);
         }
 
-        return roots;
+        return new(MarkOf(folder), held);
     }
 
     /// <summary>Marks all roots in the folder as incomplete from now on. The caller must have checked that there are no roots.</summary>
     public void Mark()
     {
-        _held.Write("The roots in this folder are incomplete.\n"u8);
-        DiskSync.File(_held.SafeFileHandle, _mark);
-        DiskSync.DirectoryOf(_mark);
+        held.Write("The roots in this folder are incomplete.\n"u8);
+        DiskSync.File(held.SafeFileHandle, mark);
+        DiskSync.DirectoryOf(mark);
     }
 
     /// <summary>Durably marks the roots as complete, so that a power failure can't undo that.</summary>
     public void Finish()
     {
-        _held.SetLength(0);
-        DiskSync.File(_held.SafeFileHandle, _mark);
+        held.SetLength(0);
+        DiskSync.File(held.SafeFileHandle, mark);
     }
 
     /// <summary>Closes the mark file. Deletes it if it is empty, which means that no roots are incomplete.</summary>
     public void Dispose()
     {
-        if (_held.Length == 0)
+        if (held.Length == 0)
         {
-            File.Delete(_mark);
+            File.Delete(mark);
         }
 
-        _held.Dispose();
+        held.Dispose();
     }
 
     /// <summary>Locks the folder's keys against other commands, without marking the roots as incomplete.</summary>

@@ -25,7 +25,7 @@ internal static class FipsRules
             var trial => Finding.Passed($"{hsm.Hsm}: the FIPS module {trial.FipsModule} passes its self-tests"),
         };
 
-        Finding NeedsRestart(string text) => new(FindingKind.HsmNeedsRestart, hsm.Hsm, $"{hsm.Hsm} {text}", facts.CommandFor(hsm, "hsm restart"));
+        Finding NeedsRestart(string text) => new(FindingKind.HsmNeedsRestart, hsm.Hsm, $"{hsm.Hsm} {text}", facts.CommandToRestart(hsm));
     }
 
     private static IEnumerable<Finding> CheckSettings(HsmStatus hsm)

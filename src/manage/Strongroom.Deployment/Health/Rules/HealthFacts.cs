@@ -54,8 +54,7 @@ public sealed record HealthFacts(DeploymentStatus Status, DateTimeOffset Now)
             .. Checked,
         ]);
 
-    internal string CommandFor(HsmStatus hsm, string command, params string[] options) =>
-        OwnCommand.In(Layout, command, ["--cluster", hsm.Cluster, hsm.Hsm, .. options]);
+    internal string CommandToRestart(HsmStatus hsm) => OwnCommand.In(Layout, "hsm restart", "--cluster", hsm.Cluster, hsm.Hsm);
 
     internal string CommandToSetRoot(HsmStatus hsm, params string[] words) =>
         OwnCommand.In(Layout, "root-of-trust set", ["--cluster", hsm.Cluster, "--hsm", hsm.Hsm, .. words]);

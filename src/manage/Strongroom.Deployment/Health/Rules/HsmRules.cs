@@ -122,7 +122,7 @@ internal static class HsmRules
                 FindingKind.HsmNeedsRestart,
                 hsm.Hsm,
                 $"{hsm.Hsm} serves at {hsm.Address}, but its hsm.json names {next}",
-                facts.CommandFor(hsm, "hsm restart")
+                facts.CommandToRestart(hsm)
             );
         }
 

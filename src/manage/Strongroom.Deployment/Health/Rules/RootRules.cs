@@ -101,7 +101,7 @@ internal static class RootRules
         {
             yield return Weak(
                 "has not removed an earlier secret from the TPM, so an earlier copy of its disk may still start",
-                $"The next start tries again, and logs the cause if it fails:\n{facts.CommandFor(hsm, "hsm restart")}"
+                $"The next start tries again, and logs the cause if it fails:\n{facts.CommandToRestart(hsm)}"
             );
         }
 

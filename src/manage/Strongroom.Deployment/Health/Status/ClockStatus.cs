@@ -21,16 +21,13 @@ public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
     }
 
     /// <returns>Null if no deletion is delayed.</returns>
-    public static ClockStatus? Read(Layout layout)
-    {
-        ArgumentNullException.ThrowIfNull(layout);
-        return new[] { layout.TimeFile, Path.Combine(layout.Root, "kms", "time.json") }
+    public static ClockStatus? Read(Layout layout) =>
+        new[] { layout.TimeFile, Path.Combine(layout.Root, "kms", "time.json") }
             .Select(PassedTime.Read)
             .OfType<TimeRecord>()
             .Select(Of)
             .OfType<ClockStatus>()
             .MaxBy(status => status.Late);
-    }
 
     internal static ClockStatus? Of(TimeRecord time)
     {

@@ -69,17 +69,8 @@ public static class NextCommand
             entry.Cluster == hsm.Cluster || (entry.Cluster == "" && DeploymentFile.Read(new(directory)).Clusters.FirstOrDefault()?.Cluster == hsm.Cluster)
         );
 
-    private static JournalEntry[] ListUnfinished(string directory)
-    {
-        try
-        {
-            return Array.FindAll(new Journal(new Layout(directory)).Read(), entry => !entry.IsPaused);
-        }
-        catch (Exception unread) when (unread is RefusalException or IOException or UnauthorizedAccessException)
-        {
-            return []; // Another finding names the file.
-        }
-    }
+    private static JournalEntry[] ListUnfinished(string directory) =>
+        Array.FindAll(new Journal(new Layout(directory)).ReadIfIntact(), entry => !entry.IsPaused);
 
     private static ManagedMember? FindMember(string directory, HsmStatus hsm) =>
         MachineList.Find(new Layout(directory)) is { } list && list.Cluster.Cluster == hsm.Cluster ? list.Member : null;

@@ -124,7 +124,6 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     /// <summary>Adds the endpoint, the KMS, the other servers and the backups that they make.</summary>
     public async Task<DeploymentStatus> AddServersAsync(DeploymentStatus status, CancellationToken cancel)
     {
-        ArgumentNullException.ThrowIfNull(status);
         var own = await AskServersAsync(status, cancel);
         return own with { OtherServers = ReadOtherServers(own), Backups = BackupCheck.Run(layout, _time.GetUtcNow(), own.Hsms), Settings = CheckSettings(own) };
     }
