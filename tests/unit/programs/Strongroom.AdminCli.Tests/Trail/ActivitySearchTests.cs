@@ -1,5 +1,6 @@
 using Strongroom.Audit;
 using Strongroom.Deployment.Servers.Trail.Reading;
+using Strongroom.Trail;
 
 namespace Strongroom.AdminCli.Tests.Trail;
 
@@ -57,7 +58,7 @@ public sealed class ActivitySearchTests : IDisposable
             Target = target,
             KeysOfAlias = KeySelection.IsAlias(target) ? [Id] : [],
         };
-        var found = search.ToSearch().ReadNewest(_folder, Log.Length, TestContext.Current.CancellationToken);
+        var found = search.ToSearch().ReadNewest(new TrailSource(_folder), Log.Length, TestContext.Current.CancellationToken);
         Assert.Equal(operations, string.Join(' ', found.Select(line => LoggedCall.Parse(line).Operation)));
     }
 
