@@ -1,4 +1,4 @@
-# Sourced by boot.sh: installs the packages, follows docs/start/installing.md, and tries what happens to a service.
+# Sourced by boot.sh: installs the packages, follows docs/start/installing.md, and tries what happens to a service on one machine.
 . "$root/tests/system/debian/check.sh"
 . "$root/tests/system/expect.sh"
 made=$root/artifacts/packages
@@ -175,81 +175,6 @@ restored_service() { # which is not enabled, as on a new machine
         inside systemctl is-active strongroom@b && closed $home sr-servers-b /media/b/secret
 }
 
-machines() { # machines.md with the services m and n, whose etcd runs in their sandboxes
-    local name v=/media/m/secret waiting code first=(--dir /var/lib/strongroom-m) second=(--dir /var/lib/strongroom-n)
-    inside install -m 755 /dev/stdin /usr/bin/etcd <"$(command -v etcd)" && inside install -d -m 777 /mnt/offsite || return
-    for name in m n; do
-        inside useradd --system --user-group strongroom-$name && inside install -d -o strongroom-$name -g strongroom-$name /var/lib/strongroom-$name /media/$name || return
-    done
-    inside install -o strongroom-m -m 600 /dev/stdin $v <<<"$secret" || return
-    inside install -m 644 /dev/stdin /media/m/answers.json <<END_OF_FILE || return
-{ "organisation": "Example", "ceremony": "roots", "ceremony_passphrase_file": "secret", "ca": "ca", "mode": "NON_FIPS", "root_of_trust": "passphrase",
-  "hsm_passphrase_file": "secret", "hsms": ["127.0.0.11"], "admins": ["admin", "alice", "bob"], "admin_keys": "admins", "applications": [], "kms": "127.0.0.11",
-  "password_files": { "admin": "secret", "alice": "secret", "bob": "secret" }, "backups": "/mnt/offsite" }
-END_OF_FILE
-    inside strongroom init "${first[@]}" --store etcd --machine m --answers /media/m/answers.json </dev/null | tee "$scratch/invited" || return
-    inside timeout 600 strongroom join 127.0.0.11 "${second[@]}" --machine n --zone b --address 127.0.0.12 --token "$(grep -o 'SR1-.*' "$scratch/invited" | tail -n 1)" \
-        <<<"$secret" >"$scratch/joined" 2>&1 &
-    waiting=$!
-    eventually grep -qE '\(code |error' "$scratch/joined" && code=$(grep -oP -m 1 '(?<=\(code )[0-9-]+' "$scratch/joined") &&
-        inside strongroom approve --key /media/m/admins/alice.key --key-passphrase-file $v --ceremony /media/m/roots --ceremony-passphrase-file $v --request "$code" &&
-        inside strongroom approve --key /media/m/admins/bob.key --key-passphrase-file $v --request "$code" && wait $waiting
-    code=$?
-    cat "$scratch/joined"
-    [ $code = 0 ] && inside systemctl is-enabled strongroom@m strongroom@n && eventually inside strongroom status "${second[@]}" || return
-    reboot_it || return
-    for name in m n; do
-        eventually inside bash -c "strongroom unseal --dir /var/lib/strongroom-$name <$v" || return
-        inside bash -c "grep -l strongroom-etcd@$name.service /proc/\$(pgrep -u sr-etcd-$name -x etcd)/cgroup" || return
-    done
-    eventually says "Two machines don't survive the loss of m" inside strongroom status "${second[@]}" && eventually inside strongroom status "${first[@]}" &&
-        inside strongroom backup "${second[@]}" --region xx-central-1
-}
-
-member_of() { inside pgrep -u "sr-etcd-$1" -x etcd; }
-works() { eventually inside strongroom status --dir "$dir-$1"; }
-as_etcd() { inside bash -s -- "$dir-$1" "sr-etcd-$1" <"$root/tests/system/custody/as-etcd.sh"; }
-
-separate() { # separate NAME: neither etcd nor the servers of that machine have more than their own files
-    works "$1" && eventually as_etcd "$1" && closed "$dir-$1" "sr-servers-$1" /media/m/secret && says "etcd runs as another user" inside strongroom doctor --dir "$dir-$1"
-}
-
-etcd_continues() {
-    local before servers
-    before=$(member_of m) && servers=$(inside pgrep -u sr-servers-m -f 'part servers') && inside systemctl kill --kill-whom=main --signal=KILL strongroom@m || return
-    eventually inside test ! -e "/proc/$servers" && works m && inside kill -9 "$(inside pgrep -u sr-etcd-m -f 'part machine-port')" && eventually as_etcd m &&
-        [ "$(member_of m)" = "$before" ]
-}
-
-etcd_waits() { # it must never fall back to the owner
-    inside systemctl stop strongroom-etcd@n && eventually says "systemctl start strongroom-etcd@n" inside strongroom logs --dir $dir-n --hsm etcd &&
-        says "systemctl start strongroom-etcd@n" inside strongroom doctor --dir $dir-n && ! inside pgrep -u strongroom-n -x etcd &&
-        inside systemctl start strongroom-etcd@n && eventually as_etcd n && works n
-}
-
-etcd_moves() { # from the unit of 0.9.0. An upgrade replaces the unit and the supervisor while etcd runs
-    local unit=/etc/systemd/system/strongroom@n.service # an edit of the template would also stop the etcd of m
-    inside systemctl stop strongroom@n strongroom-etcd@n && inside cp /usr/lib/systemd/system/strongroom@.service $unit &&
-        inside sed -i '/_ETCD_USER=/d; s/ strongroom-etcd@%i.service//' $unit || return
-    inside systemctl daemon-reload && inside systemctl start strongroom@n && eventually inside bash -c "strongroom unseal --dir $dir-n </media/m/secret" && works n
-    inside rm $unit && inside systemctl daemon-reload && inside pgrep -u strongroom-n -x etcd || return
-    inside systemctl kill --kill-whom=main --signal=KILL strongroom@n && eventually as_etcd n && works n && ! inside pgrep -u strongroom-n -x etcd
-}
-
-member_repaired() {
-    local before
-    before=$(member_of n) && inside bash -c "kill -STOP $before; yes damaged | head -c 70000 >\$(echo $dir-n/clusters/*/machine/data-*/member/snap/db); kill -9 $before" &&
-        eventually inside bash -c "ls -d $dir-n/clusters/*/machine/old-data-*" && works n && eventually as_etcd n
-}
-
-recovered() {
-    local password=(--as-password-file /media/n/secret)
-    inside systemctl stop strongroom@m && ! member_of m && inside install -o strongroom-n -m 600 /media/m/secret /media/n/secret &&
-        inside install -m 755 /dev/stdin /usr/bin/etcdctl <"$(command -v etcdctl)" || return
-    inside chmod -R a+rwX /mnt/offsite && eventually says 'majority' inside strongroom status --dir $dir-n &&
-        inside strongroom machine recover --dir $dir-n --off m --as alice --as bob "${password[@]}" "${password[@]}" <<<"$secret" && separate n
-}
-
 ended() { none_runs /usr/lib/strongroom/ inside; }
 
 put "$made"
@@ -271,14 +196,6 @@ check "a certificate that the service can't read is refused" hidden_certificate
 check "a restore hands the deployment to its service" restored_service
 inside systemctl disable --now strongroom@b || true
 inside strongroom stop --dir /var/lib/strongroom-b || true
-check "init and join hand their machines to services, which return after a reboot" machines
-check "etcd and the port 2227 have their own user, and the servers lack the machine's key" eval 'separate m && separate n'
-check "etcd continues when the supervisor or the port's process dies" etcd_continues
-check "etcd waits for its unit" etcd_waits
-check "an upgrade moves a running etcd to its own user" etcd_moves
-check "a damaged member repairs itself" member_repaired
-check "one survivor recovers the cluster" recovered
-inside systemctl disable --now strongroom@n strongroom@m || true
 check "commands leave starting to the service" by_hand
 check "the service takes over what was started by hand" taken_over
 check "doctor warns if the servers run as the HSMs' user" one_user

@@ -72,6 +72,6 @@ class Container(Host):
         super().cut_power()
 
     def command(self, line: str) -> list[str]:
-        variables = ["HOME=/root", "LANG=C.UTF-8", "PATH=/usr/sbin:/usr/bin", "DEBIAN_FRONTEND=noninteractive"]
+        variables = ["HOME=/root", "LANG=C.UTF-8", "PATH=/usr/sbin:/usr/bin", "DEBIAN_FRONTEND=noninteractive", *map("=".join, self.variables.items())]
         namespaces = ["--mount", "--uts", "--ipc", "--net", "--pid", "--cgroup", "--root", "--wd"]
         return ["nsenter", "-t", str(self._init), *namespaces, "env", "-i", *variables, "bash", "-ec", f"cd /root; {line}"]
