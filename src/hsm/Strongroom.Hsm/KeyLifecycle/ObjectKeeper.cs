@@ -82,21 +82,32 @@ internal sealed class ObjectKeeper(
             result = result.With(part, handle);
         }
 
-        if (caller.Objects.Count + sessionItems.Count > SessionLimits.ObjectsPerInstance)
+        // The room is reserved first, so that a refusal never leaves half of a key pair.
+        if (!caller.Objects.TryReserve(sessionItems.Count))
         {
             return Refusals.TooManyObjects;
         }
 
-        if (tokenItems.Count > 0)
+        int unusedRoom = sessionItems.Count;
+        try
         {
-            Outcome<RecentCreations.Result> committed = await StoreAsync(caller, creationId, tokenItems, login, shares, isUnique, cancel);
-            if (!committed.IsOk || !committed.Value.IsNew)
+            if (tokenItems.Count > 0)
             {
-                return committed; // refused, or an earlier attempt has already created the objects
+                Outcome<RecentCreations.Result> committed = await StoreAsync(caller, creationId, tokenItems, login, shares, isUnique, cancel);
+                if (!committed.IsOk || !committed.Value.IsNew)
+                {
+                    return committed; // refused, or an earlier attempt has already created the objects
+                }
             }
-        }
 
-        return sessionItems.TrueForAll(caller.Objects.TryPut) ? result with { IsNew = true } : Refusals.TooManyObjects;
+            unusedRoom = 0;
+            sessionItems.ForEach(caller.Objects.AddReserved);
+            return result with { IsNew = true };
+        }
+        finally
+        {
+            caller.Objects.Release(unusedRoom);
+        }
     }
 
     /// <summary>Stops a request from storing token objects. Returns what it has already created, if anything.</summary>

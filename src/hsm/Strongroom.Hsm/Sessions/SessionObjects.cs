@@ -20,6 +20,18 @@ internal sealed class SessionObjects(Tally tally)
 
     public HsmObject? Find(ObjectHandle handle) => _byHandle.GetValueOrDefault(handle);
 
+    /// <summary>Reserves room for new objects. Use it with <see cref="AddReserved"/>, or return it with <see cref="Release"/>.</summary>
+    /// <returns>False if they would exceed the limit of this instance, or that of all instances together.</returns>
+    public bool TryReserve(int count) => count == 0 || (Count + count <= SessionLimits.ObjectsPerInstance && tally.TryAdd(count));
+
+    public void Release(int count) => tally.Subtract(count);
+
+    public void AddReserved(HsmObject item)
+    {
+        _byHandle[item.Handle] = item;
+        Index.Put(null, item);
+    }
+
     /// <summary>Adds a new object, or a new version of an object.</summary>
     /// <returns>False if all instances together have the maximum number of objects.</returns>
     public bool TryPut(HsmObject item)

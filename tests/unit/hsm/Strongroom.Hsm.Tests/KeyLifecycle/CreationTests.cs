@@ -5,6 +5,7 @@ using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Hsm.Time;
 
@@ -12,6 +13,38 @@ namespace Strongroom.Hsm.Tests.KeyLifecycle;
 
 public sealed class CreationTests
 {
+    [Theory]
+    [InlineData(false, false, 1)]
+    [InlineData(true, false, 0)]
+    [InlineData(false, true, 0)]
+    public async Task Pair_leaves_no_half_when_the_hsm_has_no_room_for_its_session_objects(bool isPublicToken, bool isPrivateToken, int room)
+    {
+        await using TestHsm hsm = await TestHsm.StartAsync("alice");
+        TestInstance alice = await hsm.UserAsync("alice");
+        Tally allObjects = alice.Caller.Budget.Objects;
+        int ofOthers = SessionLimits.Objects - room;
+        Assert.True(allObjects.TryAdd(ofOthers));
+
+        Assert.Equal(Refusals.TooManyObjects, (await GeneratePair()).Cause);
+        Assert.Empty(hsm.Find(alice));
+        Assert.Equal(ofOthers, allObjects.Count);
+
+        allObjects.Subtract(1);
+        Assert.True((await GeneratePair()).IsOk);
+        Assert.Equal(ofOthers + room, allObjects.Count);
+
+        ValueTask<Outcome<KeyPairHandles>> GeneratePair() =>
+            hsm.Module.Keys.GeneratePairAsync(
+                alice.Caller,
+                alice.ReadWrite,
+                alice.NextCreation(),
+                TestCalls.EcKeyPairGen,
+                [AttributeType.EcParams.Is(Templates.P256), AttributeType.Token.Is(isPublicToken)],
+                [AttributeType.Token.Is(isPrivateToken)],
+                TestHsm.Cancel
+            );
+    }
+
     [Fact]
     public async Task Repeated_creation_returns_the_same_handles_for_ten_minutes()
     {
