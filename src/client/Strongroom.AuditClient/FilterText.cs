@@ -49,7 +49,9 @@ public static class FilterText
     }
 
     private static uint ParseResultNumber(string text) =>
-        TryNumber(text, out var number) ? (uint)number : throw new FormatException($"--result: {text} is neither a number nor a known name");
+        TryNumber(text, out var number) && number <= uint.MaxValue
+            ? (uint)number
+            : throw new FormatException($"--result: {text} is neither a 32-bit number nor a known name");
 
     /// <summary>Parses a decimal number, or a hexadecimal one after 0x.</summary>
     public static bool TryNumber(string text, out ulong number)

@@ -125,7 +125,12 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         ];
 
     private static HostAndPort ReadAddress(JsonNode hsm, string name) =>
-        new(Text(hsm, name), Port(hsm["port"]) is { } port and > 0 and <= ushort.MaxValue ? port : HostAndPort.DefaultPort);
+        Port(hsm["port"]) switch
+        {
+            null or 0 => new(Text(hsm, name), HostAndPort.DefaultPort),
+            int port and > 0 and <= ushort.MaxValue => new(Text(hsm, name), port),
+            int port => throw new JsonException($"the port {port} is not between 1 and {ushort.MaxValue}"),
+        };
 
     // The port is a number, but some tools write it as text.
     private static int? Port(JsonNode? port)

@@ -14,6 +14,8 @@ public static class Ed25519Variant
     /// <param name="data">The data or its hash, depending on the form.</param>
     public static void Sign(ReadOnlySpan<byte> seed, Ed25519Form form, ReadOnlySpan<byte> context, ReadOnlySpan<byte> data, Span<byte> signature)
     {
+        ArgumentOutOfRangeException.ThrowIfNotEqual(seed.Length, RawCurve.KeySize);
+
         // BouncyCastle accepts only arrays. This one is pinned, so that the garbage collector makes no further copies, and wiped afterwards.
         var secret = GC.AllocateUninitializedArray<byte>(RawCurve.KeySize, pinned: true);
         try

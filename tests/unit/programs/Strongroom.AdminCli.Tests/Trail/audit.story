@@ -36,6 +36,9 @@ $HSM audited GenerateKey $KEY CKR_OK
 $ strongroom audit list --result CKR_NOTHING $ADMIN
 2> CKR_NOTHING
 [exit 1]
+$ strongroom audit list --result 0x100000000 $ADMIN
+2> 0x100000000 is neither a 32-bit number nor a known name
+[exit 1]
 
 # A label also finds a key that was destroyed in the period. The other filters still apply.
 $ destroy-key audited:password1 $KEY

@@ -22,4 +22,16 @@ public sealed class CliConfigurationTests
 
         Assert.Equal(expected, CliConfiguration.ReadAddresses(JsonNode.Parse(hsms)!.AsArray(), isLibraryFormat));
     }
+
+    [Theory]
+    [InlineData("65536")]
+    [InlineData("\"70000\"")]
+    [InlineData("-1")]
+    public void Port_out_of_range_is_refused(string port)
+    {
+        var hsms = JsonNode.Parse($$"""[{ "address": "127.0.0.2", "port": {{port}} }]""")!.AsArray();
+
+        var refusal = Assert.Throws<System.Text.Json.JsonException>(() => CliConfiguration.ReadAddresses(hsms, isLibraryFormat: true));
+        Assert.Contains("is not between 1 and 65535", refusal.Message, StringComparison.Ordinal);
+    }
 }
