@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Files;
 
 namespace Strongroom.Vault;
 
@@ -24,14 +25,18 @@ internal sealed record TransitCiphertext(int Version, byte[] OfKms, SealedValue?
             throw Parameters.Invalid("invalid ciphertext: version number could not be decoded");
         }
 
-        var bytes = new byte[text.Length / 4 * 3];
-        if (!Convert.TryFromBase64Chars(text[(colon + 1)..], bytes, out var length))
+        byte[] bytes;
+        try
+        {
+            bytes = TypedBase64.Decode(text[(colon + 1)..].ToString());
+        }
+        catch (FormatException)
         {
             throw Parameters.Invalid("invalid ciphertext: could not decode base64");
         }
 
-        var value = SealedValue.Read(bytes.AsSpan(0, length));
-        return new TransitCiphertext(version, value?.Key ?? bytes[..length], value);
+        var value = SealedValue.Read(bytes);
+        return new TransitCiphertext(version, value?.Key ?? bytes, value);
     }
 
     /// <summary>Returns the members of an answer that contains this ciphertext.</summary>

@@ -52,10 +52,9 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         {
             // The client has disconnected, so nobody reads an answer.
         }
-#pragma warning disable CA1031 // The client gets an error for every failure, and the cause is only logged.
         catch (Exception failed)
-#pragma warning restore CA1031
         {
+            // The client gets an error for every failure, and the cause is only logged.
             log.Failed(failed, http.Request.Path);
             await RefuseAsync(http, call, new VaultRefusal(StatusCodes.Status500InternalServerError, "internal error"));
         }

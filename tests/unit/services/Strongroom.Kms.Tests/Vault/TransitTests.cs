@@ -47,6 +47,23 @@ public sealed partial class TransitTests(VaultWorld vault) : IClassFixture<Vault
         Assert.Equal("c2VjcmV0", Text((await AskAsync("decrypt/store", request)).Data["plaintext"]));
     }
 
+    // Of three consecutive lengths, two end with padding.
+    [Theory]
+    [InlineData("YQ==")]
+    [InlineData("YWI=")]
+    [InlineData("YWJj")]
+    public async Task Decrypt_ignores_the_unused_bits_of_base64(string plaintext)
+    {
+        var ciphertext = Text((await AskAsync("encrypt/store", Bound("plaintext", plaintext, null, null))).Data["ciphertext"]).ToCharArray();
+        var padding = Array.IndexOf(ciphertext, '=');
+        if (padding > 0)
+        {
+            ciphertext[padding - 1]++;
+        }
+
+        Assert.Equal(plaintext, Text((await AskAsync("decrypt/store", Bound("ciphertext", new(ciphertext), null, null))).Data["plaintext"]));
+    }
+
     [Fact]
     public async Task Derived_key_requires_a_context()
     {
