@@ -68,6 +68,11 @@ internal static class CommandRun
         {
             Screen.Error($"The HSM refused: {refused.Message}", AdminCredentialsInput.NextStepAfter(refused, parsed));
         }
+        catch (ArgumentException) when (TypedCommand.FindEmptyValue(parsed) is { } name)
+        {
+            // .NET throws this for an empty path. The parser can't refuse empty values, because some options accept them.
+            Screen.Error($"{name} is empty", "Give it a value. In a script, check that the variable is set.");
+        }
         catch (Exception error) when (IsFailureOfEnvironment(error))
         {
             Screen.Error(error.Message, DeploymentOwner.NextStepAfter(error));

@@ -77,8 +77,15 @@ internal static class CeremonyCommand
         var passphrase = parsed.GetValue(NoPassphrase)
             ? []
             : SecretInput.Read(parsed.GetValue(PassphraseFile), "Passphrase for the identity CAs", confirm: true);
-        new CeremonyRoots(folder).Create(parsed.GetValue(Organisation)!, passphrase, TimeProvider.System.GetUtcNow());
-        CryptographicOperations.ZeroMemory(passphrase);
+        try
+        {
+            new CeremonyRoots(folder).Create(parsed.GetValue(Organisation)!, passphrase, TimeProvider.System.GetUtcNow());
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(passphrase);
+        }
+
         Screen.Done($"created the two identity CAs in {folder}");
         Screen.Line("Next, create a cluster whose HSM is certified under them:");
         Screen.Command(OwnCommand.Of("cluster create", "--root-of-trust", "passphrase", "--ceremony", folder));
@@ -125,11 +132,6 @@ internal static class CeremonyCommand
 
     private static void ChangePassphrase(ParseResult parsed)
     {
-        if (parsed.GetValue(Folder) is "" || parsed.GetValue(CustomerCa) is "")
-        {
-            throw new RefusalException("The name of a folder is empty.");
-        }
-
         var customerCa = parsed.GetValue(CustomerCa) is { } ca ? new CustomerAuthority(Path.GetFullPath(ca)) : null;
         var passphrase = new AuthorityPassphrase(Path.GetFullPath(parsed.GetValue(Folder)!), customerCa);
         passphrase.RequireKeys();

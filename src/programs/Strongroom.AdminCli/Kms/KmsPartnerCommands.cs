@@ -102,7 +102,7 @@ internal static class KmsPartnerCommands
         Screen.Done($"{file} is valid until {until.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)}; it is not secret");
         Screen.Line($"This cluster signs with the key {Convert.ToHexStringLower((await admin.ListKeyPartnersAsync(cancel)).Own.Span)}.");
         Screen.Line("Next, in the other cluster:");
-        Screen.Command($"strongroom kms partner create NAME --address-file {file}");
+        Screen.Command($"strongroom kms partner create NAME --address-file {ShellWord.Quote(file)}");
     }
 
     private static async Task AddAsync(ParseResult parsed, CancellationToken cancel)
@@ -152,7 +152,7 @@ internal static class KmsPartnerCommands
         Write(file, ParcelLabel, Convert.FromBase64String(answer["Parcel"]!.GetValue<string>()));
         Screen.Done($"{answer["KeyId"]} is in {file}, which only the other cluster's HSMs can decrypt");
         Screen.Line("Next, in the other cluster, for any region but the primary's:");
-        Screen.Command($"AWS_REGION=REGION strongroom kms key import {file}");
+        Screen.Command($"AWS_REGION=REGION strongroom kms key import {ShellWord.Quote(file)}");
     }
 
     private static async Task ImportAsync(ParseResult parsed, CancellationToken cancel)

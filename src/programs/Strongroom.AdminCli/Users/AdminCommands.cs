@@ -72,7 +72,7 @@ internal static class AdminCommands
         Screen.Line(
             $"Keep {files.Key}, your approval key. Tell the approvers the fingerprint. Give {files.Encrypted} to an admin, who runs within seven days:"
         );
-        Screen.Command($"strongroom admin create {files.Name} --from-file {files.Encrypted} --as ADMIN");
+        Screen.Command($"strongroom admin create {files.Name} --from-file {ShellWord.Quote(files.Encrypted)} --as ADMIN");
 
         byte[][] AskPassphrase() => SecretInput.ReadExisting(file: null, $"Passphrase of {files.Key}");
     }

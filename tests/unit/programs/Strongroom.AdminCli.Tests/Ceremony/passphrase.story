@@ -3,10 +3,10 @@ $ strongroom ceremony change-passphrase --ceremony roots
 2> There are no identity CAs in $PWD/roots.
 [exit 1]
 $ strongroom ceremony change-passphrase --ceremony ''
-2> The name of a folder is empty.
+2> --ceremony is empty
 [exit 1]
 $ strongroom ceremony change-passphrase --ceremony roots --ca-folder ''
-2> The name of a folder is empty.
+2> --ca-folder is empty
 [exit 1]
 $ echo '-----BEGIN CERTIFICATE-----' > public
 $ strongroom ceremony create --out refused --passphrase-file public
