@@ -51,8 +51,16 @@ public sealed class ApiServer : IAsyncDisposable
         var tls = certificate is null ? null : new TlsServer(() => certificate.Current);
         var handler = new ApiHandler(identities, apis, loggers, time, calls, origins, unknown: null, logged, issuers, own);
         var proxies = new ListedProxies(identities.Records, loggers.CreateLogger("api"));
-        var server = LazyWebServer.Start(endPoint, tls, handler.AnswerAsync, loggers, proxies, calls?.Watch(new("endpoint")));
-        return new ApiServer(server, handler, certificate is null ? "http" : "https");
+        try
+        {
+            var server = LazyWebServer.Start(endPoint, tls, handler.AnswerAsync, loggers, proxies, calls?.Watch(new("endpoint")));
+            return new ApiServer(server, handler, certificate is null ? "http" : "https");
+        }
+        catch
+        {
+            handler.Dispose(); // It has a timer, and the caller tries again while the port is in use.
+            throw;
+        }
     }
 
     public async ValueTask DisposeAsync()
