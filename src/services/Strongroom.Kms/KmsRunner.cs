@@ -58,10 +58,9 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
             {
                 return;
             }
-#pragma warning disable CA1031 // Whatever keeps the KMS from serving, this loop continues, and callers get the cause.
             catch (Exception failed)
-#pragma warning restore CA1031
             {
+                // Whatever keeps the KMS from serving, this loop continues, and callers get the cause.
                 availability.Outage = failed switch
                 {
                     // In the first seconds, the HSMs may still be starting too.

@@ -60,10 +60,9 @@ public sealed class TrailQueue(TrailLog log)
             log.Append(batch.Events.WrittenSpan, System.Runtime.InteropServices.CollectionsMarshal.AsSpan(batch.Lengths));
             written.SetResult();
         }
-#pragma warning disable CA1031 // The calls that wait for the write get the exception.
         catch (Exception failed)
-#pragma warning restore CA1031
         {
+            // The calls that wait for the write get the exception.
             written.SetException(failed);
         }
 

@@ -38,10 +38,9 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         {
             // AWS KMS waits only 250 ms and then disconnects.
         }
-#pragma warning disable CA1031 // The caller gets an error of the specification for every failure, and the cause is only logged.
         catch (Exception failed)
-#pragma warning restore CA1031
         {
+            // The caller gets an error of the specification for every failure, and the cause is only logged.
             log.Failed(failed, http.Request.Path);
             call.Error = "InternalException";
             await WriteAsync(http, StatusCodes.Status500InternalServerError, JsonText.Bytes(new JsonObject { ["errorName"] = call.Error }));

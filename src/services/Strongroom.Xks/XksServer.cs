@@ -158,10 +158,9 @@ public sealed class XksServer(
         {
             return (await hsms(cluster, stop)).Hsms.Except(known.Hsms).Any();
         }
-#pragma warning disable CA1031 // The health check already reports the outage, and the next failed call asks again.
         catch (Exception)
-#pragma warning restore CA1031
         {
+            // The health check already reports the outage, and the next failed call asks again.
             return false;
         }
     }

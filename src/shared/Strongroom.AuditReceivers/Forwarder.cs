@@ -55,12 +55,11 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
         {
             await SendNextAsync(cancel);
         }
-#pragma warning disable CA1031 // The log, the network and the file with the CA can all fail. If this loop ended, nobody would notice.
         catch (Exception failed) when (!cancel.IsCancellationRequested)
         {
+            // The log, the network and the file with the CA can all fail. If this loop ended, nobody would notice.
             return NoteFailure(failed.Message);
         }
-#pragma warning restore CA1031
 
         if (_failure is not null)
         {

@@ -45,12 +45,11 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         {
             received.Fail(fault);
         }
-#pragma warning disable CA1031 // An unexpected error must reach the caller that waits for commits, and not only end this task.
         catch (Exception fault)
         {
+            // An unexpected error must reach the caller that waits for commits, and not only end this task.
             received.Fail(new StoreException($"{store.Location}: following etcd's changes failed: {fault.Message}", fault));
         }
-#pragma warning restore CA1031
     }
 
     public void Dispose() => _hurry.Dispose();

@@ -115,10 +115,9 @@ public sealed unsafe class TlsContext : SafeHandle
             X509_STORE_CTX_set_error(store, 0);
             return 1;
         }
-#pragma warning disable CA1031 // An exception that reaches libssl would end the process.
         catch (Exception)
-#pragma warning restore CA1031
         {
+            // An exception that reaches libssl would end the process.
             return 0;
         }
     }

@@ -16,7 +16,7 @@ public sealed partial class FileWriterTests
         "FolderMove LentFiles ClusterFolder ErasureReceiptFile FipsFiles HsmClusterFiles HsmStateFolders JoinFiles PoolFile MemberFiles NextIdentity ServersFolders",
         // This machine's logs, counters and processes.
         "AccessKeyUses ChangeLock ChildLog FileLog InstalledPrograms PidFile TrailExcerpt TrailKeeping ForwardingFiles ReceiverJob Journal LogCopy TrailCertificates TrailLog",
-        "AuditReceiptFile CommandEvents MarkFile TrailMarker TrailVerification UsageFile UsageMeter",
+        "AuditReceiptFile CommandEvents TrailMarker TrailVerification UsageFile UsageMeter",
         // Copies of records, and anchors.
         "EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting RecordFile RecordOpening RegionFiles SettingFile",
         "ScopeFile ApiRecordFile MergeFiles PriceList WholeFileSetting",

@@ -265,12 +265,11 @@ public sealed class AuditLog : IAsyncDisposable
             {
                 _damage.Report(e.Message);
             }
-#pragma warning disable CA1031 // This loop must not end before the log closes. Otherwise the log would no longer be signed, and would fill up.
             catch (Exception e)
             {
+                // This loop must not end before the log closes. Otherwise the log would no longer be signed, and would fill up.
                 _options.Notice($"audit: {e.Message}");
             }
-#pragma warning restore CA1031
         }
     }
 

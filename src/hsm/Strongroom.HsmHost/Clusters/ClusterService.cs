@@ -102,11 +102,10 @@ internal sealed class ClusterService : IAsyncDisposable
         {
             Log.MembershipNotKept(_logger, e.Message);
         }
-#pragma warning disable CA1031 // Nothing awaits this method. An HSM that can't follow changes of its members and certificate must fail visibly.
         catch (Exception e)
         {
+            // Nothing awaits this method. An HSM that can't follow changes of its members and certificate must fail visibly.
             _fail(e);
         }
-#pragma warning restore CA1031
     }
 }

@@ -98,13 +98,12 @@ internal sealed class HeadComparison(
                 await compare();
                 comparedAt = writes;
             }
-#pragma warning disable CA1031 // Every exception must be caught here. Nothing awaits this loop before the HSM stops, and without it nobody would detect a fork.
             catch (Exception failed) when (!stopping.IsCancellationRequested)
             {
+                // Every exception must be caught here. Nothing awaits this loop before the HSM stops, and without it nobody would detect a fork.
                 Log.HeadsNotCompared(logger, failed.Message);
                 await Task.Delay(Pause, clock, stopping);
             }
-#pragma warning restore CA1031
         }
     }
 

@@ -117,10 +117,10 @@ internal sealed partial class KeyFleet
                 _unknown.TrySetResult();
             }
         }
-#pragma warning disable CA1031 // The next call that finds no HSM checks again.
         catch (Exception)
-#pragma warning restore CA1031
-        { }
+        {
+            // The next call that finds no HSM checks again.
+        }
         finally
         {
             Volatile.Write(ref _searching, 0);

@@ -130,12 +130,11 @@ public sealed class Committer : IAsyncDisposable
         {
             Stop(cause);
         }
-#pragma warning disable CA1031 // A fault in the consumer or in this class must stop the store. Otherwise the thread would end without notice.
         catch (Exception fault)
         {
+            // A fault in the consumer or in this class must stop the store. Otherwise the thread would end without notice.
             Stop(new StoreException($"the committer failed: {fault.Message}", fault));
         }
-#pragma warning restore CA1031
         var stopped = new StoreStoppedException(Stopped.Result);
         _queue.TakeAll().ForEach(pending => pending.Refuse(stopped));
     }

@@ -45,10 +45,9 @@ internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped
                 }
             }
         }
-#pragma warning disable CA1031 // If this loop ended without notice, the HSM would miss the commits of other HSMs.
         catch (Exception fault)
-#pragma warning restore CA1031
         {
+            // If this loop ended without notice, the HSM would miss the commits of other HSMs.
             Fail(fault);
         }
     }
@@ -92,10 +91,9 @@ internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped
                 }
             }
         }
-#pragma warning disable CA1031 // If this loop ended without notice, the HSM would miss the commits of other HSMs.
         catch (Exception fault)
-#pragma warning restore CA1031
         {
+            // If this loop ended without notice, the HSM would miss the commits of other HSMs.
             Fail(fault);
         }
     }

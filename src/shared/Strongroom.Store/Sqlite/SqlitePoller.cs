@@ -71,13 +71,12 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
                 Poll();
             } while (await timer.WaitForNextTickAsync(CancellationToken.None));
         }
-#pragma warning disable CA1031 // Only closing the store awaits the loop, so callers that wait for commits must get the cause here.
         catch (Exception failure)
         {
+            // Only closing the store awaits the loop, so callers that wait for commits must get the cause here.
             _fault = failure as StoreException ?? new StoreException($"looking for other HSMs' commits failed: {failure.Message}", failure);
             _news.TrySetResult();
         }
-#pragma warning restore CA1031
     }
 
     private void Poll()

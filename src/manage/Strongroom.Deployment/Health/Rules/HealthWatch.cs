@@ -116,10 +116,9 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
             ReturnedKmsServers.NoteEnrolled(layout, facts.Status.Hsms);
             return facts.Diagnose();
         }
-#pragma warning disable CA1031 // Whatever stops the checks, an alert must say so.
         catch (Exception failed) when (!cancel.IsCancellationRequested)
-#pragma warning restore CA1031
         {
+            // Whatever stops the checks, an alert must say so.
             return FailedCheck(failed.Message);
         }
     }

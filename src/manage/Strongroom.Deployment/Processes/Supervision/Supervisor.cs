@@ -142,10 +142,9 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         {
             new FolderMove(layout).Follow();
         }
-#pragma warning disable CA1031 // Whatever is wrong with a file, the programs that don't need it must start.
         catch (Exception error)
-#pragma warning restore CA1031
         {
+            // Whatever is wrong with a file, the programs that don't need it must start.
             log.MoveNotFollowed(error.Message);
         }
     }
@@ -195,10 +194,9 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
                 Follow(DeploymentFile.Read(layout), stops);
                 _reloadFailure = null;
             }
-#pragma warning disable CA1031 // Whatever is wrong with the file, running programs continue.
             catch (Exception error)
-#pragma warning restore CA1031
             {
+                // Whatever is wrong with the file, running programs continue.
                 if (_reloadFailure != error.Message)
                 {
                     log.ReloadFailed(error.Message);

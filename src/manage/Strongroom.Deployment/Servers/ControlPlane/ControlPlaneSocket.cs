@@ -150,10 +150,9 @@ public static class ControlPlaneSocket
             var space = Math.Max(0, Array.IndexOf(line, (byte)' '));
             return [(byte)'\n', .. await answers.RunAsync(Encoding.ASCII.GetString(line, 0, space), line.AsMemory(space), cancel)];
         }
-#pragma warning disable CA1031 // Whatever fails, the caller gets the cause and logs it.
         catch (Exception failure)
-#pragma warning restore CA1031
         {
+            // Whatever fails, the caller gets the cause and logs it.
             var kind = failure switch
             {
                 AwsException refusal => ApiErrorPrefix + refusal.Code,
