@@ -81,6 +81,7 @@ internal static class CommandTree
         };
 
         Array.ForEach([.. SupervisorCommands.Create(), .. HelpCommands.Create(root)], root.Add);
+        ShowCommands.Add(root);
         RightsCommands.AddApprovals(root);
         ExampleHelp.Add(root, "strongroom quickstart");
         ExampleHelp.Install(root);

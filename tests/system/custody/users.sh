@@ -30,7 +30,7 @@ encrypt() { kms Encrypt "{\"KeyId\": \"$1\", \"Plaintext\": \"c2VjcmV0\"}"; }
 certify() { as $owner bash -c "umask 077 && mkdir -p private && cd private &&
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=$2 -keyout $1.key -out $1.crt"; }
 shows() { { openssl s_client -connect "$address:$1" </dev/null 2>&1 || true; } | has "CN *= *$2"; }
-proxy() { strongroom xks enable --listen "$address:8443" --certificate "private/$1.crt" --certificate-key "private/$1.key" --user crypto_user --password-file d/customer/crypto_user.password; }
+proxy() { strongroom xks enable --listen "$address:8443" --certificate "private/$1.crt" --certificate-key "private/$1.key" --hsm-user crypto_user --password-file d/customer/crypto_user.password; }
 pid_of() { pgrep -u "$1" -f "strongroom $2 --dir $dir\$"; }
 console() { curl -sSk --noproxy '*' --fail-with-body -b cookies -c cookies -H "Origin: https://$address:2280" "https://$address:2280/$1" "${@:2}"; }
 launch() {

@@ -30,7 +30,7 @@ EXAMPLES = [(example, example.find_row(ROWS)) for page in PAGES for example in r
 INPUT = re.compile(r"(strongroom|cloudhsm-cli|login|quorum|user) |quit$|etcd://|[A-Z_]+=")
 LEFT_TO_THE_LAB = re.findall(r"^lab-(\w+): .*? \| (.*)", (ROOT / "tests/system/custody/commands.txt").read_text(), re.MULTILINE)
 ONLY_READING = re.compile(
-    r"status|ready|doctor|logs|help|version|config \w+|completion \w+|trail (follow|verify)|cluster certificate export|.* (list|show)"
+    r"status|ready|doctor|logs|help|version|config \w+|completion \w+|trail (follow|verify)|cluster certificate export|.* (list|show( \w+)?)"
 )
 # These need an etcd that Strongroom does not run. stories/site.py runs them.
 WITH_OWN_ETCD = {"hsm enroll", "hsm admit", "hsm join"}

@@ -86,7 +86,7 @@ def test_proxy_admits_only_the_given_clients_and_principals(site: Folder) -> Non
     generate = "key generate-symmetric aes --label outer --key-length-bytes 32 --attributes encrypt=true decrypt=true"
     run(PROGRAMS / "cloudhsm-cli", *generate.split(), env=site.env)
     listen = f"127.0.0.1:{free_port()}"
-    enable = f"xks enable --listen {listen} --certificate proxy.crt --certificate-key proxy.key --user crypto_user"
+    enable = f"xks enable --listen {listen} --certificate proxy.crt --certificate-key proxy.key --hsm-user crypto_user"
     enable += f" --password-file {site.path}/customer/crypto_user.password"
     site.run(enable)
     store = json.loads(site.run("xks key-store create --hsm-key outer"))

@@ -12,7 +12,7 @@ namespace Strongroom.AdminCli.Backups;
 /// <summary><c>strongroom backup verify</c> shows that the newest backup can be restored, and that its keys work.</summary>
 internal static class VerifyBackupCommand
 {
-    private static readonly Option<string?> User = new("--user")
+    private static readonly Option<string?> User = new("--hsm-user")
     {
         Description = "crypto user whose key is used; required if the cluster has keys of its own",
         HelpName = "USER",
@@ -33,7 +33,7 @@ internal static class VerifyBackupCommand
         DeploymentCommand.Create(
             "verify",
             "Restore the newest backup from the backup repository into a temporary HSM, open all its keys, and use a key of the cluster and of its KMS. Needs the same secrets and admins as a real restore. Does not change the running cluster. Keeps a proof for `strongroom evidence create`.",
-            "strongroom backup verify --as alice --as bob --user web",
+            "strongroom backup verify --as alice --as bob --hsm-user web",
             RunAsync,
             [ClusterCommand.Cluster, .. RootsOption.All, .. CommandApprovals.PasswordOptions, User, PasswordFile, ClientCertificate, ClientKey]
         );
@@ -43,7 +43,7 @@ internal static class VerifyBackupCommand
         var user = parsed.GetValue(User);
         if (user is null && parsed.GetValue(PasswordFile) is not null)
         {
-            throw new RefusalException("--password-file is for a crypto user.", "Name the user with --user.");
+            throw new RefusalException("--password-file is for a crypto user.", "Name the user with --hsm-user.");
         }
 
         var layout = parsed.Layout();

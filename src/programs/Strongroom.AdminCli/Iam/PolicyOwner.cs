@@ -1,11 +1,11 @@
 namespace Strongroom.AdminCli.Iam;
 
-/// <summary>The user, role or group whose policies a command changes. The option --user, --role or --group names it.</summary>
+/// <summary>The user, role or group whose policies a command changes. The option --user, --iam-role or --group names it.</summary>
 internal static class PolicyOwner
 {
     public static Option<string?> User { get; } = new("--user") { Description = "a user's name", HelpName = "USER" };
 
-    public static Option<string?> Role { get; } = new("--role") { Description = "a role's name", HelpName = "ROLE" };
+    public static Option<string?> Role { get; } = new("--iam-role") { Description = "a role's name", HelpName = "ROLE" };
 
     public static Option<string?> Group { get; } = new("--group") { Description = "a group's name", HelpName = "GROUP" };
 
@@ -15,7 +15,7 @@ internal static class PolicyOwner
     {
         string?[] names = [parsed.GetValue(User), parsed.GetValue(Role), parsed.GetValue(Group)];
         var given = names.OfType<string>().ToArray();
-        return given.Length == 1 ? given[0] : throw new RefusalException("Name one user, role or group: --user, --role or --group.");
+        return given.Length == 1 ? given[0] : throw new RefusalException("Name one user, role or group: --user, --iam-role or --group.");
     }
 
     /// <summary>Runs Put…Policy or Delete…Policy for the user, role or group that the option names.</summary>

@@ -6,12 +6,12 @@ using Strongroom.Deployment.Procedures.Jobs;
 
 namespace Strongroom.AdminCli.Jobs;
 
-/// <summary><c>strongroom job</c> resumes or cancels the work of all machines that another command has opened.</summary>
+/// <summary><c>strongroom job</c> lists, resumes or cancels the work of all machines that another command has opened.</summary>
 internal static class JobCommands
 {
     private static readonly Argument<string?> Name = new Argument<string?>("JOB")
     {
-        Description = "its name, as `strongroom status` shows it (default: the only open job)",
+        Description = "its name, as `job list` shows it (default: the only open job)",
         Arity = ArgumentArity.ZeroOrOne,
     }.AcceptOnlyFromAmong([.. JobRun.Names]);
 
@@ -21,7 +21,8 @@ internal static class JobCommands
     public static Command Create() =>
         ExampleHelp.Group(
             "job",
-            "Resume or cancel a job, in which each machine does its own part.",
+            "List, resume and cancel jobs, in which each machine does its own part.",
+            DeploymentCommand.Create("list", "List the open jobs.", "strongroom job list", List, ClusterCommand.Cluster, CommandLineOptions.Json),
             DeploymentCommand.Create(
                 "resume",
                 "Resume an open job from this machine, also after a part has failed. Shows each machine's progress until the job is done.",
@@ -46,5 +47,11 @@ internal static class JobCommands
     {
         using var approvals = new CommandApprovals(parsed);
         await approvals.RunJobAsync(job, run.HasQuorum, answer: () => Task.FromResult(""), cancel);
+    }
+
+    private static void List(ParseResult parsed)
+    {
+        static Cell[] RowOf(OpenJob job) => [job.Name, Cell.List(job.WaitsFor), new(job.Failure, Tone.Bad)];
+        Results.Print(parsed, ["job", "waits for", "failure"], OpenJob.ReadAll(parsed.Layout(), parsed.FindCluster()), RowOf);
     }
 }

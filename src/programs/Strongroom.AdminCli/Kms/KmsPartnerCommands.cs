@@ -24,7 +24,7 @@ internal static class KmsPartnerCommands
     private static readonly Option<string> Address = NewOption.Required("--address-file", "what `kms address export` wrote in the other cluster", "FILE");
     private static readonly Option<string?> Account = new("--account")
     {
-        Description = "the account in the other cluster that may receive the key (default: its first account)",
+        Description = "the account in the other cluster that may receive the key (default: the account that has the key, else the first one)",
         HelpName = "NUMBER",
     };
     private static readonly Argument<string> Name = new("NAME") { Description = "your name for the other cluster" };

@@ -1,4 +1,5 @@
 using Strongroom.AdminCli.Approvals;
+using Strongroom.AdminCli.Status;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Machines;
@@ -49,13 +50,20 @@ internal static class MachineCommand
     public static Command Create() =>
         ExampleHelp.Group(
             "machine",
-            "Invite, restart, move, delete and recover the machines of a cluster.",
+            "Invite, list, restart, move, delete and recover the machines of a cluster.",
             DeploymentCommand.Create(
                 "invite",
                 "Print the command with which other machines apply to join. The token permits nothing else.",
                 "strongroom machine invite",
                 InviteAsync,
                 ValidFor
+            ),
+            DeploymentCommand.Create(
+                "list",
+                "List the cluster's machines, and the state of each.",
+                "strongroom machine list",
+                ListAsync,
+                CommandLineOptions.Json
             ),
             DeploymentCommand.Create(
                 "restart",
@@ -95,6 +103,12 @@ internal static class MachineCommand
 
     private static Task InviteAsync(ParseResult parsed, CancellationToken cancel) =>
         InviteAsync(parsed.Layout(), DurationOption.Read(parsed, ValidFor, maxDays: 7), cancel);
+
+    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var status = await MachinesReader.ReadAsync(MachineList.Require(parsed.Layout()), cancel);
+        Results.Print(parsed, MachineTable.Headings, status.Machines, MachineTable.RowOf);
+    }
 
     private static async Task RestartAsync(ParseResult parsed, CancellationToken cancel)
     {

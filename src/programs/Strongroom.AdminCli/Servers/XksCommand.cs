@@ -21,7 +21,7 @@ internal static class XksCommand
         "FILE"
     );
     private static readonly Option<string> Key = NewOption.Required("--certificate-key", "PEM file of its private key", "FILE");
-    private static readonly Option<string> User = NewOption.Required("--user", "the crypto user whose keys are served", "USER");
+    private static readonly Option<string> User = NewOption.Required("--hsm-user", "the crypto user whose keys are served", "USER");
     private static readonly Option<string?> PasswordFile = new("--password-file")
     {
         Description = "file whose first line is that user's password",
@@ -67,7 +67,7 @@ internal static class XksCommand
             DeploymentCommand.Create(
                 "enable",
                 "Choose the proxy's address, certificate and cluster. Existing key stores are kept.",
-                "strongroom xks enable --listen 0.0.0.0:443 --certificate xks.crt --certificate-key xks.key --user xks",
+                "strongroom xks enable --listen 0.0.0.0:443 --certificate xks.crt --certificate-key xks.key --hsm-user xks",
                 ServeAsync,
                 ClusterCommand.Cluster,
                 Listen,

@@ -6,12 +6,14 @@ namespace Strongroom.AdminCli.Status;
 /// <summary>The part of <c>strongroom status</c> that shows all machines.</summary>
 internal static class MachineTable
 {
+    public static string[] Headings => ["machine", "zone", "address", "store", "HSM", "APIs"];
+
     public static void Show(DeploymentStatus status)
     {
         if (status.Machines is { Machines: not [] } all)
         {
             Screen.Line();
-            Screen.Table(["machine", "zone", "address", "store", "HSM", "APIs"], [.. all.Machines.Select(RowOf)]);
+            Screen.Table(Headings, all.Machines, RowOf);
             Screen.Line(
                 all.OffSiteBackup is { } made
                     ? $"The newest off-site backup is {StatusTables.Duration((DateTimeOffset.UtcNow - made).Duration())} old."
@@ -24,6 +26,6 @@ internal static class MachineTable
         }
     }
 
-    private static Cell[] RowOf(MachineStatus machine) =>
+    public static Cell[] RowOf(MachineStatus machine) =>
         [new(machine.Name, machine.Trouble is null ? Tone.Good : Tone.Bad), machine.Zone, machine.Address, machine.Store, machine.Hsm, machine.Apis];
 }

@@ -33,7 +33,7 @@ internal static class CommandLineOptions
     /// <summary>Returns the cluster that --cluster names, or else the deployment's only one.</summary>
     public static DeployedCluster FindCluster(this ParseResult parsed) => new ClusterControl(parsed.Layout()).Find(parsed.GetValue(ClusterCommand.Cluster));
 
-    public static bool WantsJson(this ParseResult parsed) => parsed.GetValue(Json);
+    public static bool WantsJson(this ParseResult parsed) => parsed.GetValue(Json) || Results.IsRedirected;
 
     /// <summary>Whether the user has typed the option. A default value does not count.</summary>
     public static bool IsGiven(this ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };

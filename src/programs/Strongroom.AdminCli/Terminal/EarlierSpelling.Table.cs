@@ -10,7 +10,7 @@ internal sealed partial record EarlierSpelling
         app bundle | bundle create
         approve | | --ca>--ca-folder
         audit add-receiver | audit receiver create | --name>NAME
-        audit list | | --key>--hsm-key
+        audit list | | --key>--hsm-key --user>--hsm-user
         backup | backup create
         backup expire | backup prune | --from>--repository --including-last>--including-last-of
         backup list | | --from>--repository
@@ -20,7 +20,7 @@ internal sealed partial record EarlierSpelling
         backup region list | backup repository list
         backup region store | backup repository set | --store>LOCATION --key>--region-key
         backup region set | backup repository set | REGION>--region --repository>LOCATION --key>--region-key
-        backup test | backup verify
+        backup test | backup verify | --user>--hsm-user
         ceremony certify | | --hsm>--hsm-dir --request>--csr
         ceremony change-passphrase | | --ca>--ca-folder
         ceremony shares | shares create
@@ -79,8 +79,8 @@ internal sealed partial record EarlierSpelling
         iam key disable | iam access-key disable | --access-key-id>ID
         iam key enable | iam access-key enable | --access-key-id>ID
         iam key list | iam access-key list
-        iam policy delete | | --name>NAME
-        iam policy put | iam policy create | --name>NAME --file>--policy-file
+        iam policy delete | | --name>NAME --role>--iam-role
+        iam policy put | iam policy create | --name>NAME --file>--policy-file --role>--iam-role
         iam provider | iam oidc-provider
         iam provider delete | iam oidc-provider delete | --issuer>ISSUER
         iam provider list | iam oidc-provider list
@@ -146,7 +146,7 @@ internal sealed partial record EarlierSpelling
         xks list | xks key-store list
         xks remove-credential | xks credential delete | --access-key-id>ID
         xks remove-store | xks key-store delete | --prefix>PREFIX
-        xks serve | xks enable
+        xks serve | xks enable | --user>--hsm-user --name>--hsm-user --username>--hsm-user
         """;
 
     // These apply to each command that has the option on the right.

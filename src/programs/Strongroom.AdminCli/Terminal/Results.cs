@@ -8,6 +8,17 @@ namespace Strongroom.AdminCli.Terminal;
 internal static class Results
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
+    private static readonly AsyncLocal<Action<JsonNode>?> Receiver = new();
+
+    /// <summary>Whether the running command must produce JSON for <see cref="RedirectAsync"/>.</summary>
+    public static bool IsRedirected => Receiver.Value is not null;
+
+    /// <summary>Runs a command as with <c>--json</c>, and passes its document to the receiver instead of printing it.</summary>
+    public static async Task<int> RedirectAsync(Action<JsonNode> receiver, Func<Task<int>> command)
+    {
+        Receiver.Value = receiver;
+        return await command();
+    }
 
     public static void Print(ParseResult parsed, IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
     {
@@ -37,7 +48,7 @@ internal static class Results
         }
     }
 
-    public static void Print<T>(T value, JsonTypeInfo<T> type) => Screen.Line(JsonSerializer.Serialize(value, type));
+    public static void Print<T>(T value, JsonTypeInfo<T> type) => Print(JsonSerializer.SerializeToNode(value, type)!);
 
     /// <summary>Prints a single value: alone in a line, or with <c>--json</c> as the member <paramref name="name"/> of an object.</summary>
     public static void Print(ParseResult parsed, string name, string value)
@@ -79,7 +90,19 @@ internal static class Results
         }
     }
 
-    public static void Print(JsonNode document) => Screen.Line(document.ToJsonString(Indented));
+    public static void Print(JsonNode document)
+    {
+        if (Receiver.Value is { } receiver)
+        {
+            receiver(document);
+        }
+        else
+        {
+            Screen.Line(TextOf(document));
+        }
+    }
+
+    public static string TextOf(JsonNode document) => document.ToJsonString(Indented);
 
     /// <summary>Converts the rows to objects. The heading <c>KMS key</c> becomes the name <c>kms_key</c>.</summary>
     public static JsonArray ToJson(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)

@@ -19,7 +19,7 @@ internal static class AuditCommand
 
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(12);
 
-    private static readonly Option<string?> User = new("--user") { Description = "the user who acted, or who was affected", HelpName = "NAME" };
+    private static readonly Option<string?> User = new("--hsm-user") { Description = "the user who acted, or who was affected", HelpName = "USER" };
     private static readonly Option<string?> Key = new("--hsm-key") { Description = "label or reference (0x…) of a key", HelpName = "KEY" };
     private static readonly Option<string?> Operation = new("--operation") { Description = "such as Sign, Login or GenerateKeyPair", HelpName = "NAME" };
     private static readonly Option<string?> Result = new("--result") { Description = "ok, or a return code such as CKR_PIN_INCORRECT", HelpName = "CKR" };

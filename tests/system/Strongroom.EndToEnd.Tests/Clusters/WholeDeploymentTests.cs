@@ -87,7 +87,7 @@ public sealed class WholeDeploymentTests : IDisposable
             a backup --region "$AWS_REGION"
             a backup --out large.backup
             [ "$(stat -c %s large.backup)" -lt 3000000 ]
-            test=(backup verify "${admin[@]}" --user crypto_user --password-file crypto_user.password)
+            test=(backup verify "${admin[@]}" --hsm-user crypto_user --password-file crypto_user.password)
             refused "requires a client certificate" a "${test[@]}"
             refused "Cannot read the client certificate" a "${test[@]}" --client-cert client.crt
             a "${test[@]}" --client-cert client.crt --client-key client.key | grep "KMS has used"

@@ -98,7 +98,7 @@ PROCEDURES = [
     Procedure("backup", f"backup create --region {REGION}", start="single", makes_another=True),
     Procedure(
         "backup-test",
-        f"backup verify {ROOTS} {ADMINS} --user web --password-file web.password",
+        f"backup verify {ROOTS} {ADMINS} --hsm-user web --password-file web.password",
         start="single",
         before=lambda scene: (scene.lab["a"].disk / "web.password").write_text(scene.promises.logins["web"].split(":")[1]),
         after_kill=check("a", "test ! -e strongroom/backup-test"),

@@ -191,9 +191,9 @@ BACKUPS = Chain(
             on="b",
         ),
         Row(
-            f"backup verify {ROOTS} {ADMINS} --user web --password-file web.password",
+            f"backup verify {ROOTS} {ADMINS} --hsm-user web --password-file web.password",
             succeeds("ls strongroom/tested-backups/*/"),
-            "--user nobody",
+            "--hsm-user nobody",
             on="c",
             seen_on="c",
             before=lambda scene: (scene.lab["c"].disk / "web.password").write_text(scene.promises.logins["web"].split(":")[1]),

@@ -12,7 +12,7 @@ SHOWN_CERTIFICATE = f"openssl s_client -connect {OWN_ADDRESS}:2226 </dev/null 2>
 PREFLIGHT = "curl -si --cacert $AWS_CA_BUNDLE -X OPTIONS -H 'Origin: https://app.example' -H 'Access-Control-Request-Method: POST' $AWS_ENDPOINT_URL"
 CONSOLE = "curl -sS -o /dev/null http://127.0.0.1:2280/"
 XKS_SERVE = (
-    f"xks enable --listen {OWN_ADDRESS}:8443 --certificate /media/own.crt --certificate-key /media/own.key --user web --password-file /media/web.password"
+    f"xks enable --listen {OWN_ADDRESS}:8443 --certificate /media/own.crt --certificate-key /media/own.key --hsm-user web --password-file /media/web.password"
 )
 XKS_HEALTH = (
     'curl -sS --cacert /media/own-ca.crt --aws-sigv4 aws:amz:eu-central-1:kms-xks-proxy --user "$KEY:$SECRET" -o /dev/null -w %{http_code} '

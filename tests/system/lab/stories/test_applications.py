@@ -78,7 +78,7 @@ def test_interrupted_waits_for_a_rotation_do_not_lock_the_application(scene: Sce
     lab, line = scene.lab, f"strongroom app rotate web --out /media/late.bundle {ALICE}"
     for _ in range(6):
         lab["a"].run(f": >said; {line} --wait >said 2>&1 & until grep -q 'waits for' said; do kill -0 $! || exit; sleep 0.2; done; kill -{signal} $!; wait")
-    assert "CKR_PIN_INCORRECT" not in lab["a"].run(f"strongroom audit list --user web {ALICE}")
+    assert "CKR_PIN_INCORRECT" not in lab["a"].run(f"strongroom audit list --hsm-user web {ALICE}")
 
     lab.admins.run(lab["a"], line)
     assert_kept(lab, scene.promises)

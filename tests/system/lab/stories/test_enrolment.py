@@ -183,7 +183,7 @@ def test_backups_without_an_enrolled_kms_server_restore_everything(lab: Lab) -> 
     promises.add_kinds_of_servers(lab)
     b.run(f"strongroom backup --out /media/no-server.backup && {BACK_UP}")
     (b.disk / "web.password").write_text(promises.logins["web"].removeprefix("web:"))
-    b.run(f"strongroom backup verify {ADMIN} --ceremony /media/roots --user web --password-file web.password")
+    b.run(f"strongroom backup verify {ADMIN} --ceremony /media/roots --hsm-user web --password-file web.password")
 
     x.boot()
     restore("--backup /media/no-server.backup")

@@ -147,7 +147,7 @@ def try_backup(lab: Lab, promises: Promises) -> None:
     """All secrets come through a pipe."""
     passwords = [(lab.media / f"vault/{name}.password").read_text() for name in ("roots", *QUORUM)]
     secrets = "\n".join([*passwords, promises.logins["web"].removeprefix("web:"), lab.shares])
-    lab["a"].run("cat | strongroom backup verify --as alice --as bob --user web", secrets)
+    lab["a"].run("cat | strongroom backup verify --as alice --as bob --hsm-user web", secrets)
 
 
 def remove_lost_machine(lab: Lab, promises: Promises) -> None:

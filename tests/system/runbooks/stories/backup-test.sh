@@ -21,10 +21,10 @@ shows "KMS has used arn:"
 nothing_left
 [ "$(hsm epoch && hsm pid)" = "$before" ]
 
-fails "--user NAME" strongroom backup verify
+fails "--hsm-user NAME" strongroom backup verify
 fails "unknown option --out" strongroom backup --out file test
-fails "each admin" typed strongroom backup verify --as alice --user web
-fails password typed strongroom backup verify --as alice --as bob --user web --password-file secrets/bob
+fails "each admin" typed strongroom backup verify --as alice --hsm-user web
+fails password typed strongroom backup verify --as alice --as bob --hsm-user web --password-file secrets/bob
 strongroom ceremony create --out other-roots --no-passphrase
 fails "have not certified" strongroom backup verify --ceremony other-roots
 truncate --size -1 "$newest"
@@ -57,7 +57,7 @@ mkfifo input
 exec 3<>input
 for signal in INT KILL; do
     cat secrets/{roots,alice,bob,web} >&3
-    env --default-signal=INT strongroom backup verify --as alice --as bob --user web <input 3>&- &
+    env --default-signal=INT strongroom backup verify --as alice --as bob --hsm-user web <input 3>&- &
     eventually pgrep -f "restore --state $work/srv/a/backup-test/"
     [ $signal = KILL ] || refused "another backup test" piped_test
     kill -$signal $!

@@ -23,7 +23,7 @@ mv shm/shares secrets/shares.new
 cp secrets/shares.new/share-set.json .
 typed strongroom shares rotate share-set.json
 replace_secret shares
-typed strongroom backup verify --ceremony "$work/vault/roots" --as alice --as bob --user web # the job's own backup
+typed strongroom backup verify --ceremony "$work/vault/roots" --as alice --as bob --hsm-user web # the job's own backup
 shows 'has passed the test'
 refused "belongs to|another set" piped_test secrets/shares.old/share-[12]-*
 

@@ -258,7 +258,7 @@ public sealed class BackupTest(
     {
         if (hasKeys && user is null)
         {
-            throw new RefusalException($"Only a crypto user can use the keys of {cluster.Cluster}.", "Repeat the command with --user NAME.");
+            throw new RefusalException($"Only a crypto user can use the keys of {cluster.Cluster}.", "Repeat the command with --hsm-user NAME.");
         }
     }
 

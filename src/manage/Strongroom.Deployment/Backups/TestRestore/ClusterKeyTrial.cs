@@ -42,6 +42,6 @@ internal static class ClusterKeyTrial
             }
         }
 
-        throw new RefusalException($"{user} could not use a key of the backup: {cause}.", "Name another --user, or create a key and make a new backup.");
+        throw new RefusalException($"{user} could not use a key of the backup: {cause}.", "Name another --hsm-user, or create a key and make a new backup.");
     }
 }

@@ -51,6 +51,8 @@ $ strongroom backup repository list
 xx-central-1 $PWD/repository
 $ until strongroom backup list
 fault {BACKUP} $CLUSTER
+$ strongroom backup show $BACKUP
+backup $BACKUP cluster $CLUSTER
 $ strongroom backup list --repository repository --dir nowhere --json
 "backup": "$BACKUP", "cluster": "$CLUSTER"
 "deletion": "", "fault": ""
@@ -85,24 +87,24 @@ $ strongroom backup verify --as admin --as-password-file missing
 $ strongroom backup verify $ADMINS
 2> Only a crypto user can use the keys of $CLUSTER.
 [exit 1]
-$ strongroom backup verify --user tester --client-key $PASSWORD $ADMINS
+$ strongroom backup verify --hsm-user tester --client-key $PASSWORD $ADMINS
 2> --client-key is for a client certificate.
 [exit 1]
-$ strongroom backup verify --user tester --client-cert $PASSWORD $ADMINS
+$ strongroom backup verify --hsm-user tester --client-cert $PASSWORD $ADMINS
 2> Cannot read the client certificate $PASSWORD
 [exit 1]
-$ strongroom backup verify --user tester --client-cert safe/customerCA.crt --client-key missing.key $ADMINS
+$ strongroom backup verify --hsm-user tester --client-cert safe/customerCA.crt --client-key missing.key $ADMINS
 2> missing.key
 [exit 1]
-$ strongroom backup verify --user tester --ceremony missing $ADMINS
+$ strongroom backup verify --hsm-user tester --ceremony missing $ADMINS
 2> There are no identity CAs in $PWD/missing.
 [exit 1]
 $ strongroom ceremony create --out other-cas --no-passphrase
-$ strongroom backup verify --user tester --ceremony other-cas $ADMINS
+$ strongroom backup verify --hsm-user tester --ceremony other-cas $ADMINS
 2> $PWD/other-cas has other identity CAs than $CLUSTER.
 2> have not certified the HSMs of $CLUSTER.
 [exit 1]
-$ strongroom backup verify --user tester --password-file $PASSWORD $ADMINS
+$ strongroom backup verify --hsm-user tester --password-file $PASSWORD $ADMINS
 from $PWD/repository
 the admins have accepted the copy at epoch 1, sequence
 the temporary HSM has opened every key
@@ -113,7 +115,7 @@ the temporary HSM has opened every key
 $ echo 'the passphrase of the CAs' > phrase && cp -r safe locked
 $ openssl pkcs8 -topk8 -iter 1000 -in safe/owner-root.key -passout file:phrase -out locked/owner-root.key
 $ export LOCKED="--ceremony locked --ceremony-passphrase-file phrase"
-$ strongroom backup verify --user encrypter --password-file $PASSWORD $LOCKED $ADMINS
+$ strongroom backup verify --hsm-user encrypter --password-file $PASSWORD $LOCKED $ADMINS
 the admins have accepted the copy
 encrypter has encrypted with the cluster's key 0x…
 the KMS has used arn:…

@@ -234,8 +234,14 @@ $ : > hsm-input
 $ strongroom shares rotate first $ADMINS
 2> has not accepted the shares.
 [exit 1]
+$ strongroom job list
+job waits for failure shares
+$ strongroom job show shares --json
+"job": "shares", "waits_for": [ "
 $ strongroom job cancel shares
 ok the job shares is cancelled
+$ strongroom job list --json
+[]
 $ strongroom shares rotate third $ADMINS
 2> has not accepted the shares.
 [exit 1]
@@ -256,6 +262,9 @@ sends its audit log to siem
 $ strongroom audit receiver list --json
 "receiver": "siem", "kind": "otlp", "server": "https://…", "calls": false
 ! /v1/logs
+$ strongroom audit receiver show siem
+receiver siem kind otlp
+calls no
 $ strongroom audit receiver list --cluster cluster-zzzzzzzzzzz
 2> There is no cluster cluster-zzzzzzzzzzz
 [exit 1]

@@ -22,6 +22,9 @@ $ cat here/hosts.json
 $ strongroom host list --json
 "address": "127.0.0.9", "zone": "c", "directory": "/there", "hsms": []
 ! word
+$ strongroom host show 127.0.0.9
+address 127.0.0.9 zone c directory /there
+! word
 $ strongroom host delete 127.0.0.9
 ok 127.0.0.9 gets no more HSMs
 $ cat here/hosts.json

@@ -148,7 +148,7 @@ public sealed class IamCommandTests : IDisposable
         await RunAsync($"account create {Account}");
         await ChangeAsync("user create app", "group create team", "group add team --user app", "role create job --trust-policy-file trust");
         await ChangeAsync("role set job --longest-session 4000", "oidc-provider create https://ci.test --audience a --keys keys");
-        await ChangeAsync("policy create g --group team --policy-file listing", "policy create r --role job --policy-file listing");
+        await ChangeAsync("policy create g --group team --policy-file listing", "policy create r --iam-role job --policy-file listing");
 
         Assert.EndsWith($"\n{Account}", await RunAsync("account list"), StringComparison.Ordinal);
         Assert.Equal($"group account users policies\nteam {Account} app g", await RunAsync("group list"));
@@ -157,7 +157,7 @@ public sealed class IamCommandTests : IDisposable
         Assert.Equal("team", (string?)(await FindAsync("group"))["group"]);
         Assert.Equal(Stored.FindRole(Account, "job").Created, (DateTimeOffset)(await FindAsync("role"))["created"]!);
 
-        await ChangeAsync("policy delete g --group team", "policy delete r --role job", "group remove team --user app");
+        await ChangeAsync("policy delete g --group team", "policy delete r --iam-role job", "group remove team --user app");
         Assert.Equal($"group account users policies\nteam {Account}", await RunAsync("group list"));
         Assert.Equal($"role longest session policies\narn:aws:iam::{Account}:role/job 4000 s", await RunAsync("role list"));
 

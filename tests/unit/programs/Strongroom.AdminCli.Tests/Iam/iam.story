@@ -27,6 +27,12 @@ reader $ACCOUNT 1 listing
 $ strongroom iam user list --json
 "account": "$ACCOUNT", "user": "reader", "arn": "arn:aws:iam::$ACCOUNT:user/team/reader"
 "access_keys": [ "$KEY" ], "policies": [ "listing" ]
+$ strongroom iam user show reader
+user reader
+access keys $KEY policies listing
+! admin
+$ strongroom iam access-key show $KEY
+user reader access key id $KEY
 $ strongroom iam access-key disable $KEY
 ok disabled $KEY
 $ strongroom iam access-key list
@@ -54,6 +60,8 @@ ok reader is in the group readers
 $ kms ListKeys
 $ strongroom iam group list
 readers $ACCOUNT reader listing
+$ strongroom iam group show readers
+group readers account $ACCOUNT users reader
 $ strongroom iam group remove readers --user reader
 ok reader is not in the group readers
 $ kms ListKeys
@@ -66,7 +74,7 @@ $ cat > web.json
 <   "Principal": {"Federated": "arn:aws:iam::$ACCOUNT:oidc-provider/ci.test"}, "Condition": {"StringEquals": {"ci.test:sub": "job"}}}]}
 $ strongroom iam role create lister --trust-policy-file trust.json --path /team/ --longest-session 7200
 ok created the role arn:aws:iam::$ACCOUNT:role/team/lister
-$ strongroom iam policy create listing --role lister --policy-file list.json
+$ strongroom iam policy create listing --iam-role lister --policy-file list.json
 $ strongroom iam role list
 role/team/lister 7200 s listing
 $ strongroom iam policy list
@@ -75,6 +83,13 @@ listing group readers $ACCOUNT
 $ strongroom iam policy list --json
 "name": "listing", "document": "{…ListKeys…", "role": "lister"
 "group": "readers"
+$ strongroom iam policy show listing
+document {…ListKeys
+role lister
+group readers
+$ strongroom iam role show lister
+role lister
+longest session 7200
 $ strongroom iam role set lister
 2> Nothing would change
 [exit 1]
@@ -114,6 +129,11 @@ ok trust policies can name arn:aws:iam::$ACCOUNT:oidc-provider/ci.test
 ! can't be fetched
 $ strongroom iam oidc-provider list
 oidc-provider/ci.test one, two stored
+$ strongroom iam oidc-provider show https://ci.test
+audiences one two keys stored
+$ strongroom iam oidc-provider show test
+2> There is no provider test.
+[exit 1]
 
 # A private key in one of the files does not reach the trail. The second command fails because it has both options.
 $ sed 's/"kid"/"d": "hiddenpart", "kid"/' keys.json > private.json

@@ -42,6 +42,9 @@ revoke the older one
 $ strongroom kmip client list
 db1 mysql mysql
 db1 mysql mysql
+$ strongroom kmip client show db1
+name db1 user mysql
+name db1 user mysql
 $ strongroom kmip client revoke db1 --fingerprint $OLDER
 ok this certificate of the client db1 is revoked
 $ strongroom kmip client list
@@ -84,6 +87,11 @@ archive 1 1 $KEY
 $ strongroom kmip object list --scope mysql
 $ID mysql master SymmetricKey AES
 ! $OLD
+$ strongroom kmip object show $ID
+id $ID scope mysql names master
+! $OLD
+$ strongroom kmip scope show archive
+name archive clients 1
 
 # The server is both the source and the target of a migration. Each side has its own options.
 $ export FROM="--from $ADDRESS:15696 --from-client renewed"

@@ -47,6 +47,8 @@ $ strongroom kms enable $ADMINS
 [exit 1]
 $ strongroom kms server list $ADMIN
 of this machine {SERVER} {IDENTITY} yes
+$ strongroom kms server show $SERVER $ADMIN
+public key $IDENTITY of this machine yes
 $ strongroom kms rotate --every 0 $ADMINS
 2> --every must be a number of days from 1 to 3650
 [exit 1]

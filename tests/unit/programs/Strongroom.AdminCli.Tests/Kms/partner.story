@@ -31,6 +31,9 @@ It signs with the key $PARIS_KEY.
 Run `strongroom kms partner list` in the other cluster.
 $ strongroom kms partner list --dir $FIRST $ADMIN
 paris $PARIS_KEY
+$ strongroom kms partner show paris --dir $FIRST $ADMIN
+public key $PARIS_KEY
+! this one
 $ strongroom kms partner list $ADMIN
 (this one) $PARIS_KEY
 

@@ -83,6 +83,12 @@ $ until kms Decrypt '{"CiphertextBlob": "$BLOB"}'
 $ until strongroom status
 a a $FIRST
 b b $MACHINE_ADDRESS
+$ until strongroom machine list
+machine zone address store HSM APIs a a $FIRST
+b b $MACHINE_ADDRESS
+$ until strongroom machine show b --json
+"machine": "b", "zone": "b", "address": "$MACHINE_ADDRESS"
+! "machine": "a"
 $ until strongroom kms server list --json $ADMIN
 "of_this_machine": false
 $ strongroom config haproxy --bind $FIRST

@@ -31,6 +31,8 @@ late/1 $SIGNING_KEY not read yet
 $ strongroom vault secret create 1 --mount late --kms-key $KEY
 $ strongroom vault secret list
 late/1 $KEY not read yet
+$ strongroom vault secret show late/1
+secret late/1 key $KEY state not read yet
 
 # Until its first read, a secret can get another KMS key. Its former data key is kept.
 $ kms CreateKey
@@ -63,6 +65,9 @@ $ strongroom vault token list --json
 "token": "db1", "user": "admin", "created":
 ! $TOKEN
 ! mariadb/1
+$ strongroom vault token show db1
+token db1 user admin
+! $TOKEN
 $ strongroom vault secret list
 mariadb/1 $KEY not read yet
 ! admin

@@ -3,7 +3,7 @@ $ strongroom xks key-store list
 [exit 1]
 $ strongroom user create xks --password-file $PASSWORD $ADMINS
 $ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=xks -keyout $SITE/xks.key -out $SITE/xks.crt
-$ export PROXY="--certificate $SITE/xks.crt --certificate-key $SITE/xks.key --user xks"
+$ export PROXY="--certificate $SITE/xks.crt --certificate-key $SITE/xks.key --hsm-user xks"
 $ strongroom xks enable $PROXY --listen $ADDRESS
 2> is not an IP address and port
 [exit 1]
@@ -69,6 +69,15 @@ $ strongroom xks credential list --json
 "credential": "$FIRST", "path": "/team/kms/xks/v1"
 "credential": "$SECOND"
 ! $FIRST_SECRET
+$ strongroom xks credential show $FIRST
+path /team/kms/xks/v1
+! $OTHER
+$ strongroom xks key-store show team
+credentials $FIRST $SECOND
+! $OTHER
+$ strongroom xks key-store show /kms/xks/v1
+credentials $OTHER
+! $FIRST
 
 $ strongroom xks credential delete $FIRST
 2> /kms/xks/v1 has no credential $FIRST.

@@ -39,7 +39,6 @@ public sealed class GrammarTests
         ["--since"] = "DATE TIME",
         ["--token-label"] = "LABEL TEXT",
         ["--until"] = "DATE TIME",
-        ["--user"] = "NAME USER",
     };
 
     private static readonly KeyValuePair<string, Command>[] Commands = [.. RealCommands.Visible.Where(one => one.Value.Subcommands.Count == 0)];
@@ -99,11 +98,32 @@ public sealed class GrammarTests
     {
         // These create files for the user, or the only one of its kind. None has `delete`.
         string[] exceptions = ["bundle", "ceremony", "evidence", "shares", "volume"];
-        static bool Has(string noun, string verb) => RealCommands.Visible.ContainsKey($"{noun} {verb}");
 
         Assert.Equal(exceptions, RealCommands.Visible.Keys.Where(noun => Has(noun, "create") && !Has(noun, "list")).Order());
         Assert.DoesNotContain(exceptions, noun => Has(noun, "delete"));
     }
+
+    [Fact]
+    public void Noun_with_list_has_show()
+    {
+        // Their entries have no name, or nothing but a name.
+        string[] exceptions =
+        [
+            "audit",
+            "backup repository",
+            "certificate",
+            "endpoint cors",
+            "endpoint proxy-protocol",
+            "iam account",
+            "kms domain-key",
+            "trail",
+        ];
+
+        Assert.Equal(exceptions, RealCommands.Visible.Keys.Where(noun => Has(noun, "list") && !Has(noun, "show")).Order());
+    }
+
+    [Fact]
+    public void Noun_with_delete_has_list() => Assert.DoesNotContain(RealCommands.Visible.Keys, noun => Has(noun, "delete") && !Has(noun, "list"));
 
     [Fact]
     public void Commands_that_list_or_show_take_json() =>
@@ -118,6 +138,8 @@ public sealed class GrammarTests
     [InlineData("--from", "migrate kmip")]
     [InlineData("--request", "approve")]
     [InlineData("--name", "")]
+    [InlineData("--role", "user change-password, user create, user delete")]
+    [InlineData("--hsm-user", "audit list, backup verify, xks enable")]
     public void Option_that_had_several_meanings_keeps_one(string name, string commands) =>
         Assert.Equal(commands, string.Join(", ", Commands.Where(one => one.Value.Options.Any(option => option.Name == name)).Select(one => one.Key).Order()));
 
@@ -133,6 +155,8 @@ public sealed class GrammarTests
 
         Assert.Equal(string.Join('\n', Meanings.Select(one => $"{one.Key}: {one.Value}").Order()), string.Join('\n', differing.Order()));
     }
+
+    private static bool Has(string noun, string verb) => RealCommands.Visible.ContainsKey($"{noun} {verb}");
 
     private static bool HasChoice(string name) => WithChoice.Any(group => name.StartsWith(group, StringComparison.Ordinal));
 }

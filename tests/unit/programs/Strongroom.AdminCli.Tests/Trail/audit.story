@@ -3,21 +3,21 @@ $ login audited:wrong-password
 [exit 1]
 $ generate-key audited:password1 audited-key
 {KEY}
-$ strongroom audit list --user audited --since 1h $ADMIN
+$ strongroom audit list --hsm-user audited --since 1h $ADMIN
 $HSM admin CreateUser audited CKR_OK
 $HSM - Login audited CKR_PIN_INCORRECT
 $HSM audited GenerateKey $KEY CKR_OK
 ! shop
-$ strongroom audit list --user audited --failures $ADMIN
+$ strongroom audit list --hsm-user audited --failures $ADMIN
 CKR_PIN_INCORRECT
 ! CKR_OK
-$ strongroom audit list --user audited --operation login --result ok $ADMIN
+$ strongroom audit list --hsm-user audited --operation login --result ok $ADMIN
 Login
 ! GenerateKey
 ! CKR_PIN_INCORRECT
-$ strongroom audit list --user audited --until 2020-01-01 $ADMIN
+$ strongroom audit list --hsm-user audited --until 2020-01-01 $ADMIN
 ! Login
-$ strongroom audit list --user audited --since 2099-01-01 $ADMIN
+$ strongroom audit list --hsm-user audited --since 2099-01-01 $ADMIN
 ! Login
 $ strongroom audit list --hsm-key audited-key --json $ADMIN
 GenerateKey

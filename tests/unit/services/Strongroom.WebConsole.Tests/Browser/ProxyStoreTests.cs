@@ -64,7 +64,7 @@ public sealed class ProxyStoreTests(ServedConsole console) : IDisposable
             openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=xks.example.com \
                 -addext subjectAltName=DNS:xks.example.com,DNS:localhost -keyout tls.key -out tls.crt
             cp tls.crt {dir}/xks.crt && cp tls.key {dir}/xks.key
-            strongroom xks enable --listen {address} --certificate {dir}/xks.crt --certificate-key {dir}/xks.key --cluster {console.Cluster} --user crypto_user --password-file {dir}/customer/crypto_user.password
+            strongroom xks enable --listen {address} --certificate {dir}/xks.crt --certificate-key {dir}/xks.key --cluster {console.Cluster} --hsm-user crypto_user --password-file {dir}/customer/crypto_user.password
             cloudhsm-cli key generate-symmetric aes --label outside --key-length-bytes 32 --attributes encrypt=true decrypt=true
             strongroom xks key-store create --hsm-key outside >store.json
             """;

@@ -1,0 +1,130 @@
+using System.CommandLine.Invocation;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Servers.XksServing;
+
+namespace Strongroom.AdminCli.Terminal;
+
+/// <summary>
+/// Adds <c>NOUN show NAME</c> beside <c>NOUN list</c>. It runs the list's code, and prints all members of the entries
+/// with that name. So both commands need the same rights, and can't disagree.
+/// </summary>
+internal static class ShowCommands
+{
+    private static readonly Noun[] Nouns =
+    [
+        new("admin", "admin", "NAME", "name", "alice"),
+        new("audit receiver", "receiver", "NAME", "receiver", "siem"),
+        new("backup", "backup", "BACKUP", "backup", "backup-abcdefghijk"),
+        new("cluster", "cluster", "CLUSTER", "cluster", "cluster-abcdefghijk"),
+        new("host", "host", "ADDRESS", "address", "10.0.0.12"),
+        new("hsm", "HSM", "HSM", "hsm", "hsm-abcdefghijk"),
+        new("iam access-key", "access key", "ID", "access_key_id", "AKIA…"),
+        new("iam group", "group", "GROUP", "group", "developers"),
+        new("iam oidc-provider", "provider", "ISSUER", "provider", "https://issuer.example") { Matches = IsProvider },
+        new("iam policy", "policy", "NAME", "name", "keys"),
+        new("iam role", "role", "NAME", "role", "backup"),
+        new("iam user", "IAM user", "NAME", "user", "alice"),
+        new("job", "open job", "JOB", "job", "shares"),
+        new("kmip client", "client", "NAME", "name", "db1"),
+        new("kmip object", "object", "ID", "id", "ID"),
+        new("kmip scope", "scope", "SCOPE", "name", "mysql"),
+        new("kms partner", "partner", "NAME", "deployment", "paris"),
+        new("kms server", "KMS server", "NAME", "server", "kms-0123abcd"),
+        new("machine", "machine", "MACHINE", "machine", "b"),
+        new("setting", "setting", "NAME", "setting", "approve-rights") { EntriesOf = SettingsOf },
+        new("user", "user", "NAME", "name", "web"),
+        new("vault secret", "secret", "PATH", "secret", "mariadb/1"),
+        new("vault token", "token", "NAME", "token", "db1"),
+        new("xks credential", "credential", "ID", "credential", "AKIA…"),
+        new("xks key-store", "key store", "PREFIX", "path", "team-a") { EntriesOf = KeyStoresOf, Matches = IsKeyStore },
+    ];
+
+    public static void Add(Command root)
+    {
+        foreach (var noun in Nouns)
+        {
+            var group = noun.Path.Split(' ').Aggregate(root, (parent, name) => parent.Subcommands.First(child => child.Name == name));
+            var list = group.Subcommands.First(child => child.Name == "list");
+            group.Subcommands.Insert(group.Subcommands.IndexOf(list) + 1, Create(noun, list));
+        }
+    }
+
+    private static Command Create(Noun noun, Command list)
+    {
+        var name = new Argument<string>(noun.Argument) { Description = $"the {noun.Title}, as `{noun.Path} list` names it" };
+        var options = list.Options.Where(option => option.Name != $"--{noun.Path}"); // The argument replaces --cluster.
+        var example = $"strongroom {noun.Path} show {noun.Example}";
+        return CommandLineOptions.Command("show", $"Show one {noun.Title}.", example, ShowAsync, [name, .. options]);
+
+        Task<int> ShowAsync(ParseResult parsed, CancellationToken cancel) =>
+            Results.RedirectAsync(
+                document => Print(parsed, noun, parsed.GetValue(name)!, document),
+                () => ((AsynchronousCommandLineAction)list.Action!).InvokeAsync(parsed, cancel)
+            );
+    }
+
+    // A name can have several entries, for example in two accounts. So the JSON document is always an array.
+    private static void Print(ParseResult parsed, Noun noun, string name, JsonNode document)
+    {
+        JsonObject[] entries = [.. noun.EntriesOf(document).Where(entry => noun.Matches($"{entry[noun.Member]}", name))];
+        if (entries is [])
+        {
+            throw new RefusalException($"There is no {noun.Title} {name}.", OwnCommand.In(parsed.Layout(), $"{noun.Path} list"));
+        }
+
+        if (parsed.GetValue(CommandLineOptions.Json))
+        {
+            Screen.Line(Results.TextOf(new JsonArray([.. entries.Select(entry => entry.DeepClone())])));
+            return;
+        }
+
+        Screen.Line(string.Join("\n\n", entries.Select(Describe)));
+    }
+
+    // Returns a line for each member. The further lines of a value begin below its first one.
+    private static string Describe(JsonObject entry)
+    {
+        var width = entry.Max(member => member.Key.Length) + 2;
+        var lines =
+            from member in entry
+            from line in LinesOf(member.Value).DefaultIfEmpty("").Index()
+            let heading = line.Index == 0 ? member.Key.Replace('_', ' ') : ""
+            select (heading.PadRight(width) + WithoutControls(line.Item)).TrimEnd();
+        return string.Join('\n', lines);
+    }
+
+    private static IEnumerable<string> LinesOf(JsonNode? value) =>
+        value?.GetValueKind() switch
+        {
+            null => [],
+            JsonValueKind.True => ["yes"],
+            JsonValueKind.False => ["no"],
+            JsonValueKind.Array => value.AsArray().SelectMany(LinesOf),
+            JsonValueKind.Object => [string.Join("  ", value.AsObject().SelectMany(member => LinesOf(member.Value)))],
+            _ => $"{value}".TrimEnd().ReplaceLineEndings("\n").Split('\n'),
+        };
+
+    // Other people have written these values, and control characters could hide text on a terminal.
+    private static string WithoutControls(string text) => string.Concat(text.Select(letter => char.IsControl(letter) ? ' ' : letter));
+
+    private static IEnumerable<JsonObject> SettingsOf(JsonNode document) =>
+        document.AsObject().Select(setting => new JsonObject { ["setting"] = setting.Key, ["value"] = $"{setting.Value}" });
+
+    private static IEnumerable<JsonObject> KeyStoresOf(JsonNode document) => document["stores"]!.AsArray().OfType<JsonObject>();
+
+    private static bool IsProvider(string arn, string issuer) =>
+        arn == issuer || arn.EndsWith($":oidc-provider/{issuer.Replace("https://", "", StringComparison.Ordinal)}", StringComparison.Ordinal);
+
+    private static bool IsKeyStore(string path, string prefix) => path == prefix || path == $"/{prefix}{XksStores.PathOf("")}";
+
+    /// <param name="Member">The member of a listed entry that has its name.</param>
+    private sealed record Noun(string Path, string Title, string Argument, string Member, string Example)
+    {
+        /// <summary>Finds the entries in the document that <c>list --json</c> prints.</summary>
+        public Func<JsonNode, IEnumerable<JsonObject>> EntriesOf { get; init; } = document => document.AsArray().OfType<JsonObject>();
+
+        /// <summary>Whether a listed name, the first parameter, is the one that the user has typed.</summary>
+        public Func<string, string, bool> Matches { get; init; } = (listed, typed) => listed == typed;
+    }
+}
