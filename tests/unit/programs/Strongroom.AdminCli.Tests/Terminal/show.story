@@ -21,7 +21,7 @@ hsms $HSM
 
 # It needs the same rights as the list.
 $ strongroom setting show wrap-with-trusted $ADMIN
-setting wrap-with-trusted value o
+setting wrap-with-trusted value off
 ! approve-rights
 $ echo wrong-password > wrong
 $ strongroom setting show wrap-with-trusted --as nobody --as-password-file wrong
