@@ -165,9 +165,10 @@ public sealed class ClusterControl(Layout layout)
     {
         HsmRecord[] hsms = [.. Hsms(cluster).Where(hsm => hsm.Hsm != except)];
 
-        // The first round does not wait for busy HSMs. The second does, if Liveness is set. One HSM leaves no choice.
+        // The first round does not wait for busy HSMs. The second does, if Liveness is set.
         ClusterControl[] rounds = Liveness is null ? [this] : [new(layout), this];
-        foreach (var round in hsms.Length > 1 ? rounds : [])
+        var hasChoice = hsms.Length > 1;
+        foreach (var round in hasChoice ? rounds : [])
         {
             var hsmByQuery = round.BeginStateQueries(hsms, cancel).ToDictionary(query => query.Asked, query => query.Hsm);
 

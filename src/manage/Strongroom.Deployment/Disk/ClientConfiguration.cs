@@ -54,11 +54,13 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     internal void MergeInto(Layout layout, bool keepsHostNames)
     {
         var cluster = Clusters[0];
+
+        // If the file names the same CA below another folder, DIR has moved. Its paths are corrected first.
         var caInRoot = "/" + Path.GetRelativePath(layout.Root, cluster.CaFile);
         var ca = FindEntry(layout, cluster.ClusterId)?["ca_file"]?.ToString();
         if (ca is not null && ca != cluster.CaFile && ca.EndsWith(caInRoot, StringComparison.Ordinal))
         {
-            new FolderMove(layout).FollowInJson(PathIn(layout), formerRoot: ca[..^caInRoot.Length]); // DIR has moved
+            new FolderMove(layout).FollowInJson(PathIn(layout), formerRoot: ca[..^caInRoot.Length]);
         }
 
         if (FindEntry(layout, cluster.ClusterId) is not JsonObject entry)
@@ -67,7 +69,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
             return;
         }
 
-        // The folder's CA and learned file can belong to only one cluster.
+        // The folder's CA and learned file can belong to only one cluster, so remove the cluster that had them.
         if (entry["learned_file"] is null && FindEntry(layout, "learned_file", cluster.LearnedFile!) is { } replaced)
         {
             entry.Parent!.AsArray().RemoveAt(replaced.GetElementIndex());

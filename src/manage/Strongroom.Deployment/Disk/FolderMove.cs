@@ -44,7 +44,8 @@ internal sealed partial class FolderMove(Layout layout)
     public void Follow()
     {
         string[] hsms = IfPresent.ListFolders(layout.Hsms);
-        string[] formerRoots = [.. hsms.Select(FindFormerRoot).Prepend(ShellEnvironment.FindRoot(layout)).OfType<string>().Distinct().Except([layout.Root])];
+        var recordedRoots = hsms.Select(FindFormerRoot).Prepend(ShellEnvironment.FindRoot(layout));
+        string[] formerRoots = [.. recordedRoots.OfType<string>().Distinct().Except([layout.Root])];
         if (formerRoots is [])
         {
             return;
@@ -58,7 +59,8 @@ internal sealed partial class FolderMove(Layout layout)
             FollowInRepositories(hsms, formerRoot);
 
             // hsm.json and DIR/env come last, because they show where DIR was.
-            foreach (var file in Settings.Select(name => Path.Combine(layout.Root, name)).Concat(hsms.Select(hsm => Path.Combine(hsm, "hsm.json"))))
+            var hsmSettings = hsms.Select(hsm => Path.Combine(hsm, "hsm.json"));
+            foreach (var file in Settings.Select(name => Path.Combine(layout.Root, name)).Concat(hsmSettings))
             {
                 FollowInJson(file, formerRoot);
             }

@@ -90,6 +90,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         var isSealed = await IsSealedAsync(place, cancel);
         return new(place.Hsm, CloudHsmState.Degraded, isSealed ? HsmDescription.Sealed : trouble, place.Address, place.Zone) { IsSealed = isSealed };
 
+        // Its results are `info` and `probe`. FindTroubleAsync ignores the returned value.
         async Task<string?> AskVersionAndProbeAsync(HsmClient client, CancellationToken within)
         {
             info = await client.GetClusterInfoAsync(within);

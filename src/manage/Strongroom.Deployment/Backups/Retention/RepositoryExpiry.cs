@@ -47,11 +47,12 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
         var lastWrite = files.Select(file => file.Written).DefaultIfEmpty().Max();
         var now = lastWrite < time.GetUtcNow() ? lastWrite : time.GetUtcNow();
         var due = listed.Where(backup => !backup.IsUnread && IsDue(backup)).ToArray();
-        var early = listed.Count(backup => AgeOfNotice(backup, Notices.Deleting) is not null && AgeOf(backup).TotalDays < keptDays);
-        if (early > 0)
+        var announced = listed.Where(backup => AgeOfNotice(backup, Notices.Deleting) is not null);
+        var tooYoung = announced.Count(backup => AgeOf(backup).TotalDays < keptDays);
+        if (tooYoung > 0)
         {
             progress.Warning(
-                $"The deletion of {early} of the backups is announced, "
+                $"The deletion of {tooYoung} of the backups is announced, "
                     + $"but they stay until they are {Plural.Of(keptDays, "day")} old. "
                     + "If nobody has asked for that, a machine may be compromised."
             );
@@ -127,13 +128,15 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
         bool IsDue(ListedBackup backup)
         {
             var isOld = AgeOf(backup).TotalDays >= keptDays;
-            return (isOld && HasNoticeSince(Notices.Deleting, DeletionNotices.Period))
-                || ((backup.Entry?.IsExtra ?? isOld) && HasNoticeSince(Notices.Replaced, ExtraKept));
+            var isExpired = isOld && HasNoticeSince(Notices.Deleting, DeletionNotices.Period);
+            var isReplaceable = backup.Entry?.IsExtra ?? isOld;
+            return isExpired || (isReplaceable && HasNoticeSince(Notices.Replaced, ExtraKept));
 
             bool HasNoticeSince(string ending, TimeSpan period) => AgeOfNotice(backup, ending)?.TotalDays >= Math.Min(keptDays, period.Days);
         }
 
-        // A thief can leave notices and a forged newest backup, and then destroy the site. But the thief can't add files once the credentials are replaced.
+        // A thief can announce deletions early, forge a newest backup, and then destroy the site. A backup that
+        // arrives keptDays later rules that out, because the thief can't add files once the credentials are replaced.
         bool MayBeReplacedByJunk(ListedBackup backup) =>
             backup is { Entry: { } entry, Arrived: { } arrived }
             && entry.Content != IncludingLastOf
@@ -172,8 +175,8 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
         return ResourceName.IsOf(name, "probe-") || (isNotice && !backups.Contains(id));
     }
 
-    // For each cluster: the newest backup that is whole, and the newest whole one with the KMS. A manifest can claim any position, so no backup replaces
-    // one that arrived after it.
+    // Returns each cluster's newest whole backup, and the older ones that no newer one replaces. A forged manifest
+    // can claim any position, so a backup never replaces one that arrived after it.
     private static async Task<HashSet<ListedBackup>> FindLastAsync(IBackupRepository repository, IEnumerable<ListedBackup> listed, CancellationToken cancel)
     {
         var lastWhole = new HashSet<ListedBackup>();

@@ -37,7 +37,8 @@ public static class UnexpiringBackups
             var expire = OwnCommand.In(layout, "backup repository expire", "--region", region, "--cluster", machine.Newest.Content);
             var expiring = machine.Backups.Where(IsMeantToExpire).ToArray();
             var kept = expiring.Where(backup => lost.WhyKept(machine, backup, requests[backup.Backup], record) is not null);
-            if (NameFirst(expiring.Select(backup => backup.Backup).Except(requests.Keys)) is { } unrequested)
+            var expiringIds = expiring.Select(backup => backup.Backup);
+            if (NameFirst(expiringIds.Except(requests.Keys)) is { } unrequested)
             {
                 yield return Unexpiring($"{subject} do not expire: {unrequested}", $"If that deployment is lost: {expire}");
             }
@@ -48,7 +49,7 @@ public static class UnexpiringBackups
                     $"Restore the cluster here. Or give up its keys: {expire} --including-last"
                 );
             }
-            else if (NameFirst(expiring.Select(backup => backup.Backup).Where(id => now > requests[id].Due.AddDays(1))) is { } late)
+            else if (NameFirst(expiringIds.Where(id => now > requests[id].Due.AddDays(1))) is { } late)
             {
                 yield return Unexpiring(
                     $"{subject} are due, but not deleted yet: {late}",

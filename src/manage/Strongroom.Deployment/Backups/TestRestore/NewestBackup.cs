@@ -30,6 +30,8 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
         var regions = new RegionFiles(layout);
         var region = regions.RegionOf(cluster);
         var poll = new PollTimer(ListedWithin, time);
+
+        // Repeats while the servers have yet to list a backup's file, or to upload the newest backup.
         while (true)
         {
             var fileIds = regions.ListBackups(region, cluster.Cluster);
@@ -119,6 +121,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
 
         var candidates = ListedBackup.InOrderOfRestore(listed, cluster.Cluster, repository!.Store);
         var needsKms = ListedBackup.OfferKms(candidates);
-        return candidates.Where(backup => backup.Fault is null).Select(backup => backup.Entry!).FirstOrDefault(whole => !needsKms || whole.HasKms != false);
+        var whole = candidates.Where(backup => backup.Fault is null).Select(backup => backup.Entry!);
+        return whole.FirstOrDefault(entry => !needsKms || entry.HasKms != false);
     }
 }

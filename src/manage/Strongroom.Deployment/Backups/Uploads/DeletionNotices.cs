@@ -28,11 +28,11 @@ public static class DeletionNotices
     {
         var name = snapshot.Backup + Notices.Deleting;
         var isPending = snapshot.State == BackupState.PendingDeletion;
-        var isAnnounced = files.HasNotice(name);
+        var hasNotice = files.HasNotice(name); // snapshot.IsAnnounced is what this machine has last recorded.
         if (snapshot.IsDeleted || snapshot.State == BackupState.Creating)
         {
             // As long as the repository has refused the deletion, other machines can still cancel it.
-            if (snapshot.Refused is not null && isPending && !isAnnounced && RegionUpload.IsListed(files, snapshot))
+            if (snapshot.Refused is not null && isPending && !hasNotice && RegionUpload.IsListed(files, snapshot))
             {
                 records.ChangeBackup(snapshot.Backup, entry =>
                     entry == snapshot ? Follow(entry, isAnnounced: false, now) with { IsDeleted = false, Refused = null } : entry
@@ -43,13 +43,14 @@ public static class DeletionNotices
         }
 
         // `strongroom backup prune` has deleted it. An empty listing may only be an empty mount point.
-        if (snapshot.IsAnnounced && files.Count > 0 && !files.Keys.Any(file => file.StartsWith(snapshot.Backup + ".", StringComparison.Ordinal)))
+        bool IsOfBackup(string file) => file.StartsWith(snapshot.Backup + ".", StringComparison.Ordinal);
+        if (snapshot.IsAnnounced && files.Count > 0 && !files.Keys.Any(IsOfBackup))
         {
             records.ChangeBackup(snapshot.Backup, entry => entry with { IsDeleted = true });
         }
         else if (isPending != snapshot.IsAnnounced) // The state has changed here, so the repository must follow.
         {
-            if (isPending != isAnnounced)
+            if (isPending != hasNotice)
             {
                 await (isPending ? repository.AnnounceAsync(name, cancel) : repository.WithdrawAsync(name, cancel));
             }
@@ -63,12 +64,14 @@ public static class DeletionNotices
                 }
             );
         }
-        else if (isAnnounced != isPending && RegionUpload.IsListed(files, snapshot))
+        else if (hasNotice != isPending && RegionUpload.IsListed(files, snapshot))
         {
             // Another machine has changed the notice. IsListed rules out an empty mount point, which has no notices.
             records.ChangeBackup(snapshot.Backup, entry =>
-                (entry.State, entry.IsAnnounced, entry.IsDeleted) == (snapshot.State, snapshot.IsAnnounced, false) ? Follow(entry, isAnnounced, now) : entry
-            );
+            {
+                var isUnchanged = entry.State == snapshot.State && entry.IsAnnounced == snapshot.IsAnnounced;
+                return isUnchanged && !entry.IsDeleted ? Follow(entry, hasNotice, now) : entry;
+            });
         }
     }
 

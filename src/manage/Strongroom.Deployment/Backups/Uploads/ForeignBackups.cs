@@ -45,7 +45,8 @@ internal sealed record ForeignBackups(BackupEntry[] Backups)
         foreach (var backup in backups)
         {
             var overlapping = machines.FindAll(machine => machine.SelectMany(HsmsOf).Intersect(HsmsOf(backup)).Any());
-            machines = [.. machines.Except(overlapping), [.. overlapping.SelectMany(machine => machine), backup]];
+            List<BackupEntry> merged = [.. overlapping.SelectMany(machine => machine), backup];
+            machines = [.. machines.Except(overlapping), merged];
         }
 
         return machines;

@@ -84,11 +84,12 @@ internal sealed class FormerRepositories(Layout layout, string region)
                 cause = error.Message;
             }
 
-            FormerRepositoryFiles.Write(file, new(originals.Store, [.. remaining], cause is null ? null : now, cause));
+            DateTimeOffset? failed = cause is null ? null : now;
+            FormerRepositoryFiles.Write(file, new(originals.Store, [.. remaining], failed, cause));
         }
     }
 
-    // Returns the ids of the originals.
+    // Copies this deployment's backups. Returns the ids of those that the former repository still has.
     private async Task<string[]> CopyAsync(RegionRecord former, RegionRecord present, CancellationToken cancel)
     {
         var finished = ApiFile.ReadFrom(layout).Backups.Where(backup => backup is { IsForeign: false, State: not BackupState.Creating });
@@ -100,7 +101,8 @@ internal sealed class FormerRepositories(Layout layout, string region)
 
         using var target = Open(present);
         var arrived = await target.ListByNameAsync(cancel);
-        if (former.Bucket is null && !FolderRepository.Exists(former) && ownBackups.All(backup => backup.IsDeleted || RegionUpload.IsListed(arrived, backup)))
+        var isFolderGone = former.Bucket is null && !FolderRepository.Exists(former);
+        if (isFolderGone && ownBackups.All(backup => backup.IsDeleted || RegionUpload.IsListed(arrived, backup)))
         {
             return []; // The folder was renamed, or is mounted elsewhere now.
         }

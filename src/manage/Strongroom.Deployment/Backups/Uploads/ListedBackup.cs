@@ -99,7 +99,9 @@ public sealed class ListedBackup
     {
         var versions = Notices.Resolve(files).OrderBy(file => file.Written).ThenBy(file => file.Version is null).ToLookup(file => file.Name);
         var listed = new List<ListedBackup>();
-        foreach (var batch in RegionUpload.IdsIn(files, RegionUpload.Ending).Union(RegionUpload.IdsIn(files, BackupManifest.Ending)).Chunk(8))
+        var idsWithFile = RegionUpload.IdsIn(files, RegionUpload.Ending);
+        var idsWithManifest = RegionUpload.IdsIn(files, BackupManifest.Ending);
+        foreach (var batch in idsWithFile.Union(idsWithManifest).Chunk(8))
         {
             listed.AddRange(await Task.WhenAll(batch.Select(id => ReadAsync(repository, id, versions, cancel))));
         }

@@ -58,7 +58,8 @@ public static class MoveNotice
             present,
             async (repository, files) =>
             {
-                foreach (var name in clusters.Select(cluster => cluster + Ending).Where(name => files.GetValueOrDefault(name) is { Bytes: > 0 }))
+                var names = clusters.Select(cluster => cluster + Ending);
+                foreach (var name in names.Where(name => files.GetValueOrDefault(name) is { Bytes: > 0 }))
                 {
                     try
                     {

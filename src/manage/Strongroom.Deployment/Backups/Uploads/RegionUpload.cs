@@ -25,7 +25,9 @@ internal static class RegionUpload
     )
     {
         await using var content = BackupFile.OpenContent(file);
-        var stored = backup with { Bytes = content.Length, Sha256 = await repository.UploadAsync(backup.Backup + Ending, content, cancel) };
+        var bytes = content.Length;
+        var sha256 = await repository.UploadAsync(backup.Backup + Ending, content, cancel);
+        var stored = backup with { Bytes = bytes, Sha256 = sha256 };
         var root = BackupFile.ReadOrNull(file)?.RootOfTrust;
         var rootKey = root is null or RootsOfTrust.InFile ? await new RootKeyCopies(layout).ReadAsync(backup.Hsm!, cancel) : null;
         using var clearedKey = new ClearedBytes(rootKey);

@@ -41,8 +41,8 @@ internal static class RepositoryProbe
         }
     }
 
-    // Returns a backup's id if the key fits no backup. One fit is enough: earlier releases let people change it.
-    // The key matters only for backups whose root of trust is a file.
+    // If the region key fits no backup, returns the id of one that needs another key. One fitting backup is enough,
+    // because earlier releases let people change the key. It matters only for backups whose root of trust is a file.
     private static async Task<string?> FindMisfitAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)
     {
         string? misfit = null;
@@ -69,6 +69,7 @@ internal static class RepositoryProbe
             }
         }
 
+        // The key may fit the manifest that could not be read.
         return unread is null ? misfit : throw unread;
     }
 

@@ -60,7 +60,8 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
     private static BackupEntry CompareWithFiles(BackupEntry entry, Dictionary<string, StoredFile> files)
     {
         var hasWrongSize = entry.Bytes > 0 && files.GetValueOrDefault(entry.Backup + RegionUpload.Ending) is { } file && file.Bytes != entry.Bytes;
-        var compared = entry with { IsMissing = entry is { State: BackupState.Ready, IsDeleted: false } && !RegionUpload.IsListed(files, entry) };
+        var mustBeListed = entry is { State: BackupState.Ready, IsDeleted: false };
+        var compared = entry with { IsMissing = mustBeListed && !RegionUpload.IsListed(files, entry) };
         if (hasWrongSize)
         {
             return compared with { Damage = WrongSize };
@@ -113,7 +114,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
         }
     }
 
-    // If a backup turns out to be damaged, the one before it becomes the newest that is whole.
+    // Reads the newest backups back until none is due. If one is damaged, the one before it becomes due.
     private async Task ReadNewestAsync(CancellationToken cancel)
     {
         while (ReadBack.Newest(records.Current, _regions).FirstOrDefault(IsDue) is { } backup)

@@ -96,17 +96,25 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
     /// <summary>Returns the arguments of the job, as the HSMs read them.</summary>
     internal JsonObject ToArguments(string question, string answer)
     {
-        using var last = X509Certificate2.CreateFromPem(PackedCertificates.Unpack(question, Hsms.Length + (WithCluster ? 1 : 0))[^1]);
+        // The question has each HSM's certificate, and optionally the cluster's as the last.
+        var asked = PackedCertificates.Unpack(question, Hsms.Length + (WithCluster ? 1 : 0));
+        using var last = X509Certificate2.CreateFromPem(asked[^1]);
 
         // The answer has both roots, a pair for each HSM, and optionally the cluster's certificate and its CA.
         var all = PackedCertificates.Unpack(answer, 2 + (2 * Hsms.Length) + (WithCluster ? 2 : 0));
+        var identities = new JsonObject();
+        foreach (var (hsm, pair) in Hsms.Zip(all[2..].Chunk(2)))
+        {
+            identities.Add(hsm, new JsonArray(pair[0], pair[1]));
+        }
+
         return new()
         {
             ["hsms"] = new JsonArray([.. Hsms.Select(hsm => JsonValue.Create(hsm))]),
             ["with_cluster"] = WithCluster,
             ["owner_root"] = all[0],
             ["manufacturer_root"] = all[1],
-            ["identities"] = new JsonObject(Hsms.Zip(all[2..].Chunk(2), (hsm, pair) => KeyValuePair.Create(hsm, (JsonNode?)new JsonArray(pair[0], pair[1])))),
+            ["identities"] = identities,
             ["cluster"] = WithCluster ? all[^2] : null,
             ["customer_ca"] = WithCluster ? all[^1] : null,
             ["replaces"] = WithCluster ? last.GetCertHashString(HashAlgorithmName.SHA256) : null,

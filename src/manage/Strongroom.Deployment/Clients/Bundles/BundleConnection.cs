@@ -66,7 +66,8 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
             Hsms = [.. (reachable is [] ? places : reachable).Select(place => place.ToString())],
         };
 
-        // A restored copy has the identity of its original, but none of its HSMs. Its clients must not call the original's endpoint.
+        // A restored copy has the identity of its original, but none of its HSMs. Its clients must not call the
+        // original's endpoint, so they get the same URL with the copy's address.
         if (Only is null || bundle.Endpoint is null || bundle.Hsms.Select(IPEndPoint.Parse).Intersect(places).Any())
         {
             return updated;

@@ -39,7 +39,7 @@ public static class BundleInstallation
 
         var expected = newer is null ? ClientHistory.Apply(given, installed, folder.ReadFacts(given.Cluster)) : given.UpdateFrom(newer);
 
-        // An application without a crypto user needs no way to the HSMs.
+        // Application is set only if there is no crypto-user. Such an application need not reach the HSMs.
         var bundle = given.Application is null
             ? await connection.UseAsync(expected, client => LoginAsync(client, given, UserType.UnattendedUser, cancel), cancel)
             : expected;
@@ -59,9 +59,10 @@ public static class BundleInstallation
         }
 
         Write(layout, trusted, connection);
-        var mayBeDrill = connection.Only is not null && !expected.Hsms.Intersect(bundle.Hsms).Any();
 
-        // The endpoint of a drill must not replace that of its original for good.
+        // A drill uses a restored copy of the cluster, with other HSMs. Its endpoint must not replace that of the
+        // original for good. The record also leaves out the secrets.
+        var mayBeDrill = connection.Only is not null && !expected.Hsms.Intersect(bundle.Hsms).Any();
         var record = bundle with
         {
             Endpoint = expected.Endpoint,

@@ -38,8 +38,8 @@ internal static class ClientHistory
 
         string[] Former(IReadOnlyList<string>? earlier, Func<Bundle, string?> value)
         {
-            string?[] all = [.. earlier ?? [], value(installed ?? given), value(given)];
-            return [.. all.Except([value(present)]).OfType<string>()];
+            string?[] everUsed = [.. earlier ?? [], value(installed ?? given), value(given)];
+            return [.. everUsed.OfType<string>().Distinct().Where(used => used != value(present))];
         }
     }
 
@@ -53,7 +53,8 @@ internal static class ClientHistory
         }
 
         var isOfSameKey = given.ClusterKey.Equals(facts.Key, StringComparison.OrdinalIgnoreCase);
-        var withKeys = given with { ClusterKey = facts.Key, NextClusterKey = facts.NextKey ?? (isOfSameKey ? given.NextClusterKey : null) };
+        var givenNextKey = isOfSameKey ? given.NextClusterKey : null;
+        var withKeys = given with { ClusterKey = facts.Key, NextClusterKey = facts.NextKey ?? givenNextKey };
 
         if (FollowedHsms(given, installed) is [])
         {

@@ -21,7 +21,11 @@ internal static class EndpointTrial
         var errors = SslPolicyErrors.None;
         using var handler = new Outgoing().CreateHandler();
         handler.SslOptions.CertificateChainPolicy = PrivateCa.Policy(bundle.EndpointCa ?? "", offline: true);
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, found) => (errors = found) == SslPolicyErrors.None;
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, found) =>
+        {
+            errors = found; // The catch blocks choose their message by it.
+            return found == SslPolicyErrors.None;
+        };
         using var http = new HttpClient(handler, disposeHandler: false) { Timeout = Within, MaxResponseContentBufferSize = 1 << 16 };
         try
         {
@@ -49,6 +53,8 @@ internal static class EndpointTrial
     {
         var signer = new RequestSigner(bundle.AccessKeyId!, bundle.SecretAccessKey!, bundle.Region!, "sts");
         var timer = new PollTimer(Spreading, time) { Interval = Spreading / 2 };
+
+        // Repeats while the access key is unknown, because a new one may not have reached every server yet.
         while (true)
         {
             using var request = signer.Post(new Uri(bundle.Endpoint!), "Action=GetCallerIdentity&Version=2011-06-15"u8.ToArray(), time.GetUtcNow());

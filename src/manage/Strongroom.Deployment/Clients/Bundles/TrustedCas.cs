@@ -24,12 +24,14 @@ internal static class TrustedCas
         var added = isRepair ? current : current.Except(former);
         var kept = inFile.Except(removed).Where(ca => !retired.Contains(ca.Key));
         Authority[] merged = [.. added.Union(kept)];
-        if (merged.ToHashSet().SetEquals(inFile))
+        var mergedSet = merged.ToHashSet();
+        if (mergedSet.SetEquals(inFile))
         {
             return file!;
         }
 
-        return merged is [] || merged.ToHashSet().SetEquals(current) ? now : string.Concat(merged.Select(ca => ca.Pem + "\n"));
+        var hasNoEdits = merged is [] || mergedSet.SetEquals(current);
+        return hasNoEdits ? now : string.Concat(merged.Select(ca => ca.Pem + "\n"));
     }
 
     /// <summary>Whether <paramref name="pem"/> has a CA that was dropped between the two other lists.</summary>

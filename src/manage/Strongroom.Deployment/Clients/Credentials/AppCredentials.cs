@@ -53,13 +53,14 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         // The password and the access key can need different approvals, and each overlap begins with its own change.
         var records = _list.ReadRecords();
         var keys = _list.FindIamUser(name)?.Keys;
-        List<DateTimeOffset?> ends = [time.GetUtcNow() + overlap, .. (keys ?? []).Select(key => ReplacedKeys.EndOf(records!, key.Id))];
+        var estimate = time.GetUtcNow() + overlap;
+        List<DateTimeOffset?> ends = [.. (keys ?? []).Select(key => ReplacedKeys.EndOf(records!, key.Id))];
         if (admin is not null && await FindFormerEndAsync(name, cancel) is { } seconds)
         {
             ends.Add(seconds == 0 ? time.GetUtcNow() : DateTimeOffset.FromUnixTimeSeconds((long)seconds));
         }
 
-        return (ends.Min()!.Value, ends.Skip(1).Max() ?? ends[0]!.Value); // ends[0] is only an estimate.
+        return (ends.Prepend(estimate).Min()!.Value, ends.Max() ?? estimate);
     }
 
     /// <summary>Whether a command has stopped after it sent a new password. Only FILE.new has that password.</summary>
@@ -91,8 +92,8 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         var hasCryptoUser = (await _list.ListUsersAsync(cancel)).Any(user => user.Name == name && user.Role == (ulong)Role.CryptoUser);
         var iamUser = _list.HasKms ? ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) : null;
         var isNew = overlap is null;
-        var (draft, isSet) = await FindDraftAsync(name, file, hasCryptoUser, iamUser, cancel);
-        if (!isSet)
+        var (draft, isDraftInEffect) = await FindDraftAsync(name, file, hasCryptoUser, iamUser, cancel);
+        if (!isDraftInEffect)
         {
             RequireRoomFor(name, hasCryptoUser, iamUser, isNew);
         }
@@ -116,7 +117,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             AccessKeyId = hasKey ? draft?.AccessKeyId ?? key.Id : null,
             SecretAccessKey = hasKey ? draft?.SecretAccessKey ?? key.Secret : null,
         };
-        if (bundle.Pin is not null && !isSet)
+        if (bundle.Pin is not null && !isDraftInEffect)
         {
             await SetPasswordAsync(name, bundle, overlap, file, cancel);
         }
@@ -163,7 +164,8 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         }
     }
 
-    // Returns the credentials of an earlier run, and whether their first part is set. Withdrawn ones are never used again, because they may have leaked.
+    // Returns the credentials of an earlier run, and whether its password (or else its access key) is already set.
+    // Withdrawn credentials are never used again, because they may have leaked.
     private async Task<(Bundle? Begun, bool IsSet)> FindDraftAsync(string name, string file, bool hasCryptoUser, User? iamUser, CancellationToken cancel)
     {
         var draft = BundleFiles.ReadDraft(file);
@@ -178,13 +180,14 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             return (draft, iamUser?.Keys.Any(key => key.Id == draft.AccessKeyId) == true);
         }
 
-        // A password that does not work may have been set and withdrawn. One that works may be the former one of a later rotation.
+        // A password that does not work may have been set and then withdrawn.
         if (!hasCryptoUser || !await PasswordWorksAsync(draft, cancel))
         {
             BundleFiles.DeleteDraft(file);
             return (null, false);
         }
 
+        // The password also works if a later rotation has replaced it. That rotation has changed the overlap's end.
         var formerPinEnds = draft.FormerPinEnds is null ? null : await FindFormerEndAsync(name, cancel);
         var isReplaced = formerPinEnds > 0 && formerPinEnds != draft.FormerPinEnds;
         return isReplaced ? (null, false) : (draft, true);

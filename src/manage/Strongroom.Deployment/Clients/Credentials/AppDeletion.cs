@@ -112,6 +112,8 @@ public sealed class AppDeletion(Layout layout, DeployedCluster cluster, IProgres
         var roles = new EndpointFiles(layout).Identities.Read().Record.AllRoles().Where(role => role.TrustedIds?.ContainsValue(user.Id) == true);
         string[] others = [.. report.Clients.Select(client => $"the KMIP scope {client.Scope}").Distinct(), .. roles.Select(role => $"the role {role.Name}")];
         string[] names = [.. keys.Select(key => key.Arn), .. others];
+
+        // Asks only if something would be orphaned that the user has not confirmed yet.
         if (!_confirmed.IsSupersetOf(names))
         {
             Confirm(keys, others);

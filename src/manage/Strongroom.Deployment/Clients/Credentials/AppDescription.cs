@@ -121,6 +121,7 @@ public sealed class AppDescription(Layout layout)
         var names = Credential.Describe(working.DistinctBy(credential => (credential.Kind, credential.Name)));
         if (report?.User is null)
         {
+            // The KMS has not answered, so the KMIP clients are unknown.
             return names is "" ? "any KMIP clients" : $"{names}, and any KMIP clients";
         }
 

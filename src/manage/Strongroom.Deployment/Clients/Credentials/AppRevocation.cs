@@ -41,6 +41,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
     /// <exception cref="RefusalException">A credential may still work.</exception>
     public async Task RunAsync(string name, Func<Task<AppAdmin>> login, CancellationToken cancel)
     {
+        // TryAsync adds each failure to _remainingRisks and continues, so that as much as possible is revoked.
         IReadOnlyList<WireUser> users = [];
         RecordSet? records = null;
         await TryAsync("Its password", async () => users = await _list.ListUsersAsync(cancel));
@@ -60,7 +61,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
             }
         }
 
-        await EndIamCredentialsAsync(application?.IamUser, isFirst: true, cancel);
+        await EndIamCredentialsAsync(application?.IamUser, reportsNone: true, cancel);
         if (application?.CryptoUser is { } cryptoUser)
         {
             await EndPasswordAsync(cryptoUser, login, cancel);
@@ -68,7 +69,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
             // The application may have got new credentials, or another IAM user, while the password waited for admins.
             if (_remainingRisks is [])
             {
-                await TryAsync("Its newest credentials", () => EndIamCredentialsAsync(_list.FindIamUser(name), isFirst: false, cancel));
+                await TryAsync("Its newest credentials", () => EndIamCredentialsAsync(_list.FindIamUser(name), reportsNone: false, cancel));
             }
         }
 
@@ -99,16 +100,16 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
     private Task MarkAsync(string name, string stage, CancellationToken cancel) =>
         Task.Run(() => _list.ChangeRecords(all => RevocationMark.Write(all, name, time.GetUtcNow(), stage)), cancel);
 
-    private async Task EndIamCredentialsAsync(User? user, bool isFirst, CancellationToken cancel)
+    private async Task EndIamCredentialsAsync(User? user, bool reportsNone, CancellationToken cancel)
     {
         if (user is not null)
         {
-            await TryAsync("Its access keys and Vault tokens", () => Task.Run(() => EndInRecords(user, isFirst), cancel));
+            await TryAsync("Its access keys and Vault tokens", () => Task.Run(() => EndInRecords(user, reportsNone), cancel));
             await TryAsync("Its KMIP clients", () => EndClientsAsync(user, cancel));
         }
     }
 
-    private void EndInRecords(User user, bool isFirst)
+    private void EndInRecords(User user, bool reportsNone)
     {
         Credential[] ended = [];
         _endpoint.Records.Change(all =>
@@ -121,7 +122,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         {
             progress.Done($"deleted {Credential.Describe(ended)}; their sessions have ended");
         }
-        else if (isFirst)
+        else if (reportsNone)
         {
             progress.Done($"{user.Name} has no access key or Vault token");
         }

@@ -31,7 +31,7 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
         List<Application> all = [];
         foreach (var user in users.Where(user => user.Role == (ulong)Role.CryptoUser))
         {
-            iamUsers.Remove(user.Name, out var iamUser);
+            iamUsers.Remove(user.Name, out var iamUser); // This leaves the IAM users that have no crypto-user.
             all.Add(new(user.Name, user, iamUser));
         }
 

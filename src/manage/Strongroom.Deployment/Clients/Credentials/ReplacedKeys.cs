@@ -51,9 +51,16 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
     {
         try
         {
-            var due = _files.Exist ? _files.Records.Read().All(Setting.Kind).Where(setting => IsDue(setting, TimeSpan.Zero)).ToArray() : [];
-            var offset = due is [] ? default : (await MachineClocks.ReadAsync(MachineList.Find(layout), cancel)).Earliest;
-            foreach (var setting in due.Where(setting => IsDue(setting, offset)))
+            var settings = _files.Exist ? _files.Records.Read().All(Setting.Kind) : [];
+            var dueHere = settings.Where(setting => IsDue(setting, TimeSpan.Zero)).ToArray();
+            if (dueHere is [])
+            {
+                return;
+            }
+
+            // This machine's clock may be ahead, so the other machines' clocks must agree.
+            var clocks = await MachineClocks.ReadAsync(MachineList.Find(layout), cancel);
+            foreach (var setting in dueHere.Where(setting => IsDue(setting, clocks.Earliest)))
             {
                 var id = setting.Name[Prefix.Length..];
                 User? owner = null;

@@ -26,7 +26,8 @@ public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
         if (cluster.Etcd is not null || cluster.Member is not null)
         {
             DeploymentFile.Change(layout, cluster, listed => listed with { Etcd = null, Member = null });
-            await supervisor.DropAsync([.. cluster.Etcd?.Select(member => member.Name) ?? [MemberProgram.Name]], cancel);
+            var etcdProcesses = cluster.Etcd?.Select(member => member.Name) ?? [MemberProgram.Name];
+            await supervisor.DropAsync([.. etcdProcesses], cancel);
         }
 
         foreach (var folder in new ClusterFolder(layout, cluster.Id).ListWithHsmFolders(hsms, remaining.Hsms))

@@ -72,10 +72,11 @@ public sealed class ClusterKeyRotation(
     public async Task ScheduleAsync(int? days, CancellationToken cancel)
     {
         await ReadAsync(cancel); // refuses an HSM that is too old, before admins are asked
-        await approve(new(ApprovedOperation.ScheduleClusterRotation, (days ?? 0).ToString(CultureInfo.InvariantCulture)), () =>
-            admin.CallAsync<ScheduleClusterRotationRequest, ScheduleClusterRotationReply>(new((ulong)(days ?? 0)), cancel)
+        var interval = days ?? 0; // The protocol uses 0 for "never".
+        await approve(new(ApprovedOperation.ScheduleClusterRotation, interval.ToString(CultureInfo.InvariantCulture)), () =>
+            admin.CallAsync<ScheduleClusterRotationRequest, ScheduleClusterRotationReply>(new((ulong)interval), cancel)
         );
-        var schedule = $"the HSMs replace the key of {cluster} every {Plural.Of(days ?? 0, "day")}";
+        var schedule = $"the HSMs replace the key of {cluster} every {Plural.Of(interval, "day")}";
         progress.Done(days is null ? $"{cluster} has no schedule for rotations" : schedule);
         ClusterKeyStatus.ReportNext(cluster, (await ReadAsync(cancel)).Next, progress);
     }
@@ -93,6 +94,7 @@ public sealed class ClusterKeyRotation(
         }
     }
 
+    // Waits until the rotation is finished. Any progress restarts the timer, so only a standstill ends the wait early.
     private async Task AwaitRecordsAsync(CancellationToken cancel)
     {
         var shown = "";

@@ -10,8 +10,9 @@ public static class ClusterKeyStatus
     /// <summary>Reports each cluster as its most current HSM sees it. Reports nothing for a cluster with one key and no schedule.</summary>
     public static void Report(IEnumerable<HsmStatus> hsms, IProgress<ProgressReport> progress)
     {
-        foreach (var hsm in hsms.GroupBy(hsm => hsm.Cluster, (_, same) => same.MaxBy(hsm => hsm.Sequence)!))
+        foreach (var ofCluster in hsms.GroupBy(hsm => hsm.Cluster))
         {
+            var hsm = ofCluster.MaxBy(other => other.Sequence)!;
             var rotation = hsm.Report.Module.Rotation;
             if (rotation.RecordsLeft > 0)
             {

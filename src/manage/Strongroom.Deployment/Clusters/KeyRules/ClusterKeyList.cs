@@ -40,7 +40,8 @@ public static class ClusterKeyList
         var extractable = (await SearchAsync(session, query, [], cancel)).Select(key => key.Handle).ToHashSet();
 
         var keys = new List<KeyFacts>();
-        foreach (var batch in all.Where(key => Number(key.Attributes[0]) is Cko.PrivateKey or Cko.SecretKey).Chunk(ConcurrentRequests))
+        var nonPublic = all.Where(key => Number(key.Attributes[0]) is Cko.PrivateKey or Cko.SecretKey);
+        foreach (var batch in nonPublic.Chunk(ConcurrentRequests))
         {
             keys.AddRange((await Task.WhenAll(batch.Select(DescribeAsync))).OfType<KeyFacts>());
         }

@@ -132,8 +132,13 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     private IEnumerable<ClusterRecords> ListClusters()
     {
         var clusters = DeploymentFile.Read(layout).Clusters.Select(cluster => Records(cluster.Cluster)).Where(records => records.IsHere).ToArray();
-        var ofKms = clusters.Length > 1 ? ClusterOfKms() : null;
-        return clusters.OrderBy(records => clusters.Length > 1 && !records.HasOtherMachines).ThenBy(records => records.Cluster != ofKms);
+        if (clusters.Length <= 1)
+        {
+            return clusters;
+        }
+
+        var ofKms = ClusterOfKms();
+        return clusters.OrderBy(records => !records.HasOtherMachines).ThenBy(records => records.Cluster != ofKms);
     }
 
     // Returns a merge for each cluster whose id is included. The main cluster comes first.

@@ -34,13 +34,8 @@ public static class UserLogin
             var hasSecondFactor = (await client.ListUsersAsync(cancel)).Any(user =>
                 user.MultiFactor && user.Role == (ulong)role && string.Equals(user.Name, name, StringComparison.OrdinalIgnoreCase)
             );
-            await PasswordForms.TryAsync(
-                client,
-                passwords,
-                TypedText.FormsOf,
-                hasSecondFactor ? WithSignatureAsync : password => client.LoginAsync(type, name, password, cancel),
-                cancel
-            );
+            Func<byte[], Task> login = hasSecondFactor ? WithSignatureAsync : WithPasswordAsync;
+            await PasswordForms.TryAsync(client, passwords, TypedText.FormsOf, login, cancel);
             return client;
         }
         catch
@@ -48,6 +43,8 @@ public static class UserLogin
             await client.DisposeAsync();
             throw;
         }
+
+        Task WithPasswordAsync(byte[] password) => client.LoginAsync(type, name, password, cancel);
 
         async Task WithSignatureAsync(byte[] password)
         {

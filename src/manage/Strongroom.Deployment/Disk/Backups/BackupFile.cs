@@ -14,6 +14,7 @@ public sealed record BackupFile(string Cluster, string Hsm, string Mode, string 
     /// <summary>Marks the name of a backup that has one side of a fork. It says nothing about how well the cluster is backed up.</summary>
     internal const string ForkInfix = "-fork-";
 
+    private const string WithoutKms = "2";
     private const string WithKms = "3";
     private const int MaxLineLength = 256;
 
@@ -54,7 +55,7 @@ public sealed record BackupFile(string Cluster, string Hsm, string Mode, string 
 
         var end = start.IndexOf((byte)'\n');
         var words = end < 0 ? [] : Encoding.ASCII.GetString(start[..end]).Split(' ');
-        if (words is not ["strongroom-backup", var form, var cluster, var hsm, var mode, var root, var time] || form is not ("1" or "2" or WithKms))
+        if (words is not ["strongroom-backup", var form, var cluster, var hsm, var mode, var root, var time] || form is not ("1" or WithoutKms or WithKms))
         {
             throw new RefusalException($"{path} is not a backup that this version can read.");
         }
@@ -62,7 +63,7 @@ public sealed record BackupFile(string Cluster, string Hsm, string Mode, string 
         return new BackupFile(Deployment.ClusterId.Parse(cluster).Value, Deployment.HsmId.Parse(hsm).Value, mode, root)
         {
             HasKms = form == WithKms,
-            LacksKms = form == "2",
+            LacksKms = form == WithoutKms,
             Made = DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var made) ? made : null,
         };
     }

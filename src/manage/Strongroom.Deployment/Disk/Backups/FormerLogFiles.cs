@@ -17,14 +17,15 @@ internal sealed record FormerLogFiles(string Folder)
     /// <summary>Saves the access to a region's logs before its repository or key changes, if they need it.</summary>
     public static void Add(Layout layout, string region, (RegionRecord Record, string Key) former, (RegionRecord Record, string Key) next)
     {
-        var isRenamed = former.Record.Bucket is null && !FolderRepository.Exists(former.Record) && Directory.Exists(Path.Combine(next.Record.Store, "logs"));
+        var isFolderGone = former.Record.Bucket is null && !FolderRepository.Exists(former.Record);
+        var isRenamed = isFolderGone && Directory.Exists(Path.Combine(next.Record.Store, "logs"));
         var isSamePlace = isRenamed || (former.Record.Store, former.Record.S3Endpoint) == (next.Record.Store, next.Record.S3Endpoint);
         if (isSamePlace && former.Key.Equals(next.Key, StringComparison.OrdinalIgnoreCase))
         {
             return;
         }
 
-        // An interrupted run can leave a folder with only the key. Nothing else would delete it.
+        // Reuse a folder in which an interrupted run has left only the key. Nothing else would delete it.
         var files = ListAll(layout, region).FirstOrDefault(leftOver => !File.Exists(leftOver.RecordFile))
             ?? new FormerLogFiles(Path.Combine(layout.Regions, region, Prefix + ResourceName.Draw()));
         Directory.CreateDirectory(files.Folder, PrivateFile.OwnerOnlyDirectory);

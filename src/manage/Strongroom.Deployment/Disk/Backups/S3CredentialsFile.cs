@@ -29,9 +29,8 @@ internal static class S3CredentialsFile
             // The parser's message can quote a secret, so only the message below is shown.
         }
 
-        throw new IOException(
-            $"{file} {(File.Exists(file) ? "has no valid access key" : "is missing")}. It needs the lines [default], aws_access_key_id = …, aws_secret_access_key = …"
-        );
+        var fault = File.Exists(file) ? "has no valid access key" : "is missing";
+        throw new IOException($"{file} {fault}. It needs the lines [default], aws_access_key_id = …, aws_secret_access_key = …");
     }
 
     /// <summary>Returns the record with the access key itself, so that other machines need no copy of the file.</summary>

@@ -39,7 +39,8 @@ public static class CertificateDates
                 Parsed.Clear();
             }
 
-            return Parsed.GetOrAdd(Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text))), _ =>
+            var hash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+            return Parsed.GetOrAdd(hash, _ =>
             {
                 certificates.ImportFromPem(text);
                 return [.. certificates.Select(certificate => new Validity(certificate.NotBefore.ToUniversalTime(), EndOf(certificate)))];

@@ -76,10 +76,12 @@ internal sealed class DatedCertificateFiles(Layout layout)
     {
         var cluster = entry?["cluster"] ?? entry;
         var id = (string?)cluster?["cluster_id"] ?? "clients";
+        var caFile = cluster?["ca_file"] ?? cluster?["hsm_ca_file"];
+        var clientFile = cluster?["client_cert_hsm_tls_path"] ?? cluster?["client_cert_path"];
         return
         [
-            .. IfSet((string?)(cluster?["ca_file"] ?? cluster?["hsm_ca_file"]), file => Authorities(CertificateKind.ClientTrust, id, file)),
-            .. IfSet((string?)(cluster?["client_cert_hsm_tls_path"] ?? cluster?["client_cert_path"]), file => Chain(CertificateKind.Client, id, file)),
+            .. IfSet((string?)caFile, file => Authorities(CertificateKind.ClientTrust, id, file)),
+            .. IfSet((string?)clientFile, file => Chain(CertificateKind.Client, id, file)),
         ];
     }
 

@@ -81,7 +81,8 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
     {
         var message = $"{place} must be a list of {(isOfCluster ? "key references such as \"0x0000000000000001\"" : "KMS key ids")}";
         var pattern = isOfCluster ? KeyReference() : KmsKeyId();
-        if (node is not JsonArray items || !items.All(item => item is JsonValue value && value.TryGetValue(out string? key) && pattern.IsMatch(key)))
+        bool IsKey(JsonNode? item) => item is JsonValue text && text.TryGetValue(out string? id) && pattern.IsMatch(id);
+        if (node is not JsonArray items || !items.All(IsKey))
         {
             throw new JsonException(message);
         }
@@ -92,6 +93,7 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
     private static int ReadDays(JsonNode? node, string place) =>
         Value<int>(node) is int days and >= 1 and <= MaxRotation ? days : throw new JsonException($"{place} must be a whole number from 1 to {MaxRotation}");
 
+    // If knownNames is null, the object may have any names.
     private static JsonObject RequireObject(JsonNode? node, string place, string[]? knownNames)
     {
         var members = node as JsonObject ?? throw new JsonException($"{place} must be a JSON object");

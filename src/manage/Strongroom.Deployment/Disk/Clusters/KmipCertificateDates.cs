@@ -61,7 +61,11 @@ public sealed class KmipCertificateDates(Layout layout)
         bool HasUsedValidOneSince(KmipClient client, DateTimeOffset since) => client.Certificates.Any(other => other.NotAfter >= now && other.LastUsed > since);
     }
 
-    internal IEnumerable<DatedCertificate> Read() =>
-        from row in (File.Exists(_file) ? SavedJson.Read(_file, DeploymentJson.Default.RowArray) : null) ?? []
-        select new DatedCertificate(row.IsReplaced ? CertificateKind.OldKmipClient : CertificateKind.KmipClient, row.Client, row.Fingerprint, row.Expires);
+    internal IEnumerable<DatedCertificate> Read()
+    {
+        var rows = File.Exists(_file) ? SavedJson.Read(_file, DeploymentJson.Default.RowArray) : null;
+        return from row in rows ?? []
+            let kind = row.IsReplaced ? CertificateKind.OldKmipClient : CertificateKind.KmipClient
+            select new DatedCertificate(kind, row.Client, row.Fingerprint, row.Expires);
+    }
 }

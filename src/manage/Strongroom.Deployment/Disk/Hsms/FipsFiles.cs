@@ -63,10 +63,12 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
     internal static HsmRecord Require(Layout layout, HsmRecord hsm, IReadOnlyList<string> options, string? remedy = null)
     {
         var existing = Of(layout, hsm.Id)?.Options ?? [];
+
+        // Zip pairs each word with the next, so each option with its value.
         var wanted = options
             .Zip(options.Skip(1), (name, value) => (Name: name, Value: WithFullPath(name, value)))
             .Where(option => option.Name.StartsWith("--fips-", StringComparison.Ordinal));
-        var existingPairs = existing.Zip(existing.Skip(1)); // each word with the next: (option, value)
+        var existingPairs = existing.Zip(existing.Skip(1));
         if (wanted.All(option => existingPairs.Contains(option)))
         {
             return hsm;

@@ -53,7 +53,8 @@ public static class LogTail
                 length = await stream.ReadAsync(buffer, CancellationToken.None);
                 position += length;
                 var text = new char[decoder.GetCharCount(buffer, 0, length)];
-                var pieces = (partialLine + new string(text, 0, decoder.GetChars(buffer, 0, length, text, 0))).Split('\n');
+                var charCount = decoder.GetChars(buffer, 0, length, text, 0);
+                var pieces = (partialLine + new string(text, 0, charCount)).Split('\n');
                 foreach (var piece in pieces[..^1])
                 {
                     line(piece);

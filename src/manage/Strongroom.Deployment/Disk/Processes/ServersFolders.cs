@@ -26,7 +26,8 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     {
         // The paths in the settings are trusted only until the servers have their own user, who can change them.
         Func<string?[]>[] readers = [ListKmsFiles, ListXksFiles, ofConsole];
-        _lent.Begin(() => layout.HasServersUser ? [] : readers.SelectMany(ReadIfValid).OfType<string>().Where(file => file.Length > 0));
+        var namedFiles = readers.SelectMany(ReadIfValid).OfType<string>().Where(file => file.Length > 0);
+        _lent.Begin(() => layout.HasServersUser ? [] : namedFiles);
         TakeBackEtcdKeys();
         Share(_lent.Folder, canWrite: false);
         CreateIfMissing(layout.Servers);
@@ -83,7 +84,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         var folders = ListSharedFolders(layout).Where(Directory.Exists).Select(folder => new DirectoryInfo(folder));
         foreach (var entry in folders.SelectMany(Walk).Prepend(new DirectoryInfo(layout.Root)))
         {
-            var target = entry.FullName == layout.Root ? null : entry.LinkTarget;
+            var target = entry.FullName == layout.Root ? null : entry.LinkTarget; // DIR itself may be a link.
             var isTrailLink = entry.FullName == trailLink && target == "../trail";
             if (target is not null && !isTrailLink)
             {
@@ -190,7 +191,8 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     // Releases up to 0.9.0 lent these keys. The servers could keep them by naming them in their settings.
     private void TakeBackEtcdKeys()
     {
-        foreach (var key in ReadIfValid(() => [.. KmsStores().Select(store => EtcdAccess.Parse(store.Location)?.Key)]).OfType<string>())
+        var keys = ReadIfValid(() => [.. KmsStores().Select(store => EtcdAccess.Parse(store.Location)?.Key)]);
+        foreach (var key in keys.OfType<string>())
         {
             _lent.TakeBack(key);
         }

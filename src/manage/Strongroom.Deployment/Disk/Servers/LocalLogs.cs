@@ -63,7 +63,7 @@ internal static class LocalLogs
         while (toSkip > 0)
         {
             var skipped = await content.ReadAsync(buffer.AsMemory(0, (int)Math.Min(toSkip, buffer.Length)), cancel);
-            toSkip = skipped == 0 ? 0 : toSkip - skipped;
+            toSkip = skipped == 0 ? 0 : toSkip - skipped; // Reading nothing means that the file has ended.
         }
 
         var length = await content.ReadAtLeastAsync(buffer.AsMemory(0, piece.Length), piece.Length, throwOnEndOfStream: false, cancel);

@@ -18,7 +18,7 @@ internal sealed class LogCopy(string folder)
         foreach (var folder in IfPresent.ListFolders(copies))
         {
             using var heldLock = FileLock.Take(folder + ".lock");
-            TrailPart[] expired = [.. TrailPart.In(folder).TakeWhile(part => isExpired(MarkFile.TryReadLast(part)?.Signature?.Head.Time ?? part.EndOfDay))];
+            TrailPart[] expired = [.. TrailPart.In(folder).TakeWhile(part => isExpired(EndOf(part)))];
 
             // The newest marks stay. Their signed time shows that the log was not cut off early.
             foreach (var file in expired.SelectMany(FilesOf).Where(file => file != expired[^1].Marks))
@@ -26,6 +26,8 @@ internal sealed class LogCopy(string folder)
                 File.Delete(file);
             }
         }
+
+        DateTimeOffset EndOf(TrailPart part) => MarkFile.TryReadLast(part)?.Signature?.Head.Time ?? part.EndOfDay;
     }
 
     public IDisposable TakeLock() => FileLock.Take(folder + ".lock");
@@ -45,11 +47,14 @@ internal sealed class LogCopy(string folder)
     {
         var parts = TrailPart.In(folder);
         var size = parts.Sum(SizeOf);
-        foreach (var part in parts.SkipLast(1).TakeWhile(_ => size > maxBytes).Where(part => IsArchived(archive, part)))
+        foreach (var part in parts.SkipLast(1))
         {
-            using var heldLock = TakeLock();
-            size -= SizeOf(part);
-            Array.ForEach(FilesOf(part), File.Delete);
+            if (size > maxBytes && IsArchived(archive, part))
+            {
+                using var heldLock = TakeLock();
+                size -= SizeOf(part);
+                Array.ForEach(FilesOf(part), File.Delete);
+            }
         }
 
         static long SizeOf(TrailPart part) => FilesOf(part).Select(path => new FileInfo(path)).Where(file => file.Exists).Sum(file => file.Length);
@@ -113,8 +118,8 @@ internal sealed class LogCopy(string folder)
 
         // Version 0.9.0 also thinned parts in the repository, which removed the uses of keys. A thinned copy there is
         // enough only if this machine has no full form, which could be the last one with those uses.
-        var hasUses = File.Exists((part with { Form = PartForm.Plain }).File) || File.Exists((part with { Form = PartForm.Compressed }).File);
-        if (!IsFinished(stored.File) && part.Form == PartForm.Changes && !hasUses)
+        var hasFullForm = File.Exists((part with { Form = PartForm.Plain }).File) || File.Exists((part with { Form = PartForm.Compressed }).File);
+        if (!IsFinished(stored.File) && part.Form == PartForm.Changes && !hasFullForm)
         {
             stored = stored with { Form = PartForm.Changes };
         }

@@ -39,6 +39,7 @@ public sealed class DevelopmentFolder : IDisposable
     /// <param name="choose">Gets the stored or the default values, and returns them with those that the user has named.</param>
     public static DevelopmentFolder Open(string? directory, bool reset, Func<DevelopmentRecord, DevelopmentRecord> choose)
     {
+        // Check the user's values before any folder is created or deleted.
         if (choose(DevelopmentRecord.Default).FindFault() is { } fault)
         {
             throw new RefusalException(fault);

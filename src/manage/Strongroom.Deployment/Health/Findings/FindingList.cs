@@ -21,6 +21,7 @@ public sealed class FindingList
         var unexplained = Array.FindAll(_withSymptoms, finding => !IsRepeated(finding) && !IsExplained(finding));
         _causes = Array.FindAll(unexplained, IsMostSevereOfOrigin);
 
+        // All machines report a shared finding, so another machine's counts only if it is the first of its kind.
         bool IsRepeated(Finding finding) => finding is { Kind.IsShared: true, Machine: not null } && !firstOfKind.Contains(finding);
 
         bool IsExplained(Finding finding) => possibleCauses.Any(cause => Causes.Explains(cause, finding));
@@ -47,6 +48,8 @@ public sealed class FindingList
     public Finding? FindObstacle(Calls calls)
     {
         var obstacle = _causes.Concat(_withSymptoms).FirstOrDefault(finding => finding.Machine is null && (finding.Stops & calls) != Calls.None);
+
+        // Follow the chain of explanations back to the finding that nothing explains.
         while (obstacle is not null && Array.Find(_withSymptoms, next => Causes.Explains(next, obstacle)) is { } cause)
         {
             obstacle = cause;

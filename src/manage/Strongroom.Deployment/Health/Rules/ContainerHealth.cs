@@ -30,7 +30,8 @@ public static class ContainerHealth
         // Silent servers may only be overloaded. So they count only while the container starts.
         var isStarting = status.Hsms.All(hsm => hsm.UptimeSeconds < StartSeconds);
         var silence = isStarting ? findings.Of(FindingKind.ServersSilent).FirstOrDefault() : null;
-        return silence ?? findings.AtLeast(Severity.Fault).FirstOrDefault(finding => finding.Stops.HasFlag(Calls.Aws) && ServerFaults.Contains(finding.Kind));
+        bool StopsServers(Finding fault) => fault.Stops.HasFlag(Calls.Aws) && ServerFaults.Contains(fault.Kind);
+        return silence ?? findings.AtLeast(Severity.Fault).FirstOrDefault(StopsServers);
     }
 
     // `strongroom dev` may use a temporary folder.

@@ -102,8 +102,11 @@ internal static class FileChecks
         }
 
         return Try(() =>
-            MachineList.Find(layout) is { } list && new MemberUpgrade(list.Files, list.Member.Store).Check(version) is { } skipped ? [skipped] : []
-        );
+        {
+            var list = MachineList.Find(layout);
+            var skipped = list is null ? null : new MemberUpgrade(list.Files, list.Member.Store).Check(version);
+            return skipped is null ? [] : [skipped];
+        });
     }
 
     private static IEnumerable<Finding> FindReplacedKeysInUse(Layout layout, TimeProvider time) =>

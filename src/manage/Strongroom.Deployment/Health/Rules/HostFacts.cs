@@ -40,7 +40,8 @@ public sealed record HostFacts
             .Hsms.Where(hsm => hsm.State == HsmRunState.Down)
             .Select(hsm => HsmSettings.ReadAddress(layout, hsm.Id))
             .Prepend(list?.Member.Address);
-        var isBalanced = list is { Known.Length: > 1 } && !IPAddress.IsLoopback(IPAddress.Parse(list.Member.Address)) && status.Endpoint is { IsServing: true };
+        var isNetworked = list is { Known.Length: > 1 } && !IPAddress.IsLoopback(IPAddress.Parse(list.Member.Address));
+        var needsBalancer = isNetworked && status.Endpoint is { IsServing: true };
 
         // A folder that was moved away from its service runs the servers itself.
         var hasUnit = layout.HasServersUser && (!SystemdFiles.IsBooted || ServiceUnit.NameFor(layout.Root) is not null);
@@ -51,7 +52,7 @@ public sealed record HostFacts
             WriteFault = DeploymentFile.FindWriteFault(layout),
             LostAddress = addresses.FirstOrDefault(IsLost),
             IsMember = list is not null,
-            ToMoveEndpoint = isBalanced && StoreMove.ToMoveEndpoint(layout, list!.Member.Address) is [_, ..] commands ? string.Join('\n', commands) : null,
+            ToMoveEndpoint = needsBalancer && StoreMove.ToMoveEndpoint(layout, list!.Member.Address) is [_, ..] commands ? string.Join('\n', commands) : null,
             IsServersUnitStopped = status.AreServersSilent && hasUnit && UnixUser.Listening(LauncherUnit.OfServers(layout).SocketPath) is null,
         };
     }

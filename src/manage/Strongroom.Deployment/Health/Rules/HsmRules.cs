@@ -26,8 +26,8 @@ internal static class HsmRules
     private static bool KmsHasOtherHsm(HsmStatus hsm, DeploymentStatus status) =>
         status.Hsms.Any(other => other != hsm && other.Cluster == status.Kms?.Cluster && other is { IsServing: true, HasFullLog: false });
 
-    // Finds machines that report no fault of their own, but whose HSMs fail this machine's probe. That counts only if
-    // the probe works for one of this machine's HSMs.
+    // Finds machines that report no fault of their own, but whose HSMs fail this machine's probe. The prober itself
+    // could be at fault, so a probe of one of this machine's HSMs must have worked: its Failure is then empty.
     private static IEnumerable<Finding> CheckProbesOfOtherMachines(HealthFacts facts) =>
         from observed in facts.Status.Machines?.Observed ?? []
         where

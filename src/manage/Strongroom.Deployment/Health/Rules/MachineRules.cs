@@ -116,16 +116,17 @@ internal static class MachineRules
             };
     }
 
-    // This machine's member counts as running. If only it is missing for a majority, its own finding has the remedy,
-    // and a recovery would not help.
+    // This machine's member counts as running here. If starting it would restore the majority, its own finding has
+    // the remedy, and a recovery would not help.
     private static IEnumerable<Finding> CheckMajority(MachinesStatus machines, DeploymentStatus status)
     {
         var runningOrOwn = machines.Observed.Count(observed => observed.IsMemberRunning || observed.IsOwn);
+        var lacksMajority = 2 * runningOrOwn <= machines.Observed.Length;
         if (machines is { HasLeader: false, IsMajorityRunning: true })
         {
             yield return new(FindingKind.NoLeader, "etcd", FindingKind.NoLeader.Clause);
         }
-        else if (!machines.HasLeader && 2 * runningOrOwn <= machines.Observed.Length)
+        else if (!machines.HasLeader && lacksMajority)
         {
             var silent = machines.Observed.Where(peer => !peer.IsMemberRunning).Select(peer => peer.Machine.Name);
             var sealedHint = status.Hsms.Any(hsm => hsm.State == HsmRunState.Sealed) ? ". An HSM is sealed here, and unsealing it needs a majority" : "";

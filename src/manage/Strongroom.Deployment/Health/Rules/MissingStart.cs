@@ -19,7 +19,8 @@ public sealed record MissingStart(string? Service, bool HasPackages)
             return null;
         }
 
-        var hasOwnUnit = (ServiceUnit.Running(layout) is { } running && running != service) || SystemdFiles.HasEnabledUnitFor(layout.Root);
+        var runsInOtherUnit = ServiceUnit.Running(layout) is { } running && running != service;
+        var hasOwnUnit = runsInOtherUnit || SystemdFiles.HasEnabledUnitFor(layout.Root);
         return hasOwnUnit ? null : new(service, HasPackages: ServiceUnit.Installed(new(ServiceUnit.Home)) is not null);
     }
 

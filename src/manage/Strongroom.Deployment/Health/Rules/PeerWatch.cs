@@ -61,13 +61,13 @@ public sealed class PeerWatch(Layout layout)
     private static async Task<(string Machine, int[] Closed)[]> FindClosedPortsAsync(MachineList list, CancellationToken cancel)
     {
         var others = list.OtherMembers;
-        var suspects = (await AskAsync()).SelectMany(answer => answer.Closed).ToHashSet();
-        await ExcuseClosedAsync(list.Member.Address, suspects);
+        var suspects = (await AskOthersAsync()).SelectMany(answer => answer.Closed).ToHashSet();
+        await DropIfClosedAsync(list.Member.Address, suspects);
 
         // A firewall may admit only the load balancer to the ports for clients. All machines then close them to each other.
         foreach (var other in others)
         {
-            await ExcuseClosedAsync(other.Address, suspects.Except(MachinePort.AllPorts));
+            await DropIfClosedAsync(other.Address, suspects.Except(MachinePort.AllPorts));
         }
 
         if (suspects.Count == 0)
@@ -76,14 +76,14 @@ public sealed class PeerWatch(Layout layout)
         }
 
         // Lost packets or a restart must not take this machine out of service. So a port must be closed twice, and listen before and after the second time.
-        var answers = await AskAsync();
-        await ExcuseClosedAsync(list.Member.Address, suspects);
+        var answers = await AskOthersAsync();
+        await DropIfClosedAsync(list.Member.Address, suspects);
         return [.. answers.Select(answer => (answer.Machine, Array.FindAll(answer.Closed, suspects.Contains)))];
 
-        Task<(string Machine, int[] Closed)[]> AskAsync() =>
+        Task<(string Machine, int[] Closed)[]> AskOthersAsync() =>
             Task.WhenAll(others.Select(async other => (other.Name, await MachinePort.AskForClosedPortsAsync(other, list.Member.Name, cancel) ?? [])));
 
-        async Task ExcuseClosedAsync(string address, IEnumerable<int> ports) => suspects.ExceptWith(await MachinePort.FindClosedAsync(address, ports, cancel));
+        async Task DropIfClosedAsync(string address, IEnumerable<int> ports) => suspects.ExceptWith(await MachinePort.FindClosedAsync(address, ports, cancel));
     }
 
     internal async Task RefreshAsync(CancellationToken cancel)

@@ -48,6 +48,7 @@ internal static class ProcedureRules
     /// <remarks>The procedure's own finding is only a warning, so it can't replace the fault.</remarks>
     public static Finding Explain(Finding finding, Finding[] checks)
     {
+        // Any unfinished procedure can explain why nothing runs. Other faults must have the procedure's origin.
         var isBeforeStart = finding.Kind == FindingKind.NoHsm || finding.Kind == FindingKind.NotRunning;
         var procedure = Array.Find(checks, check => check.Kind == FindingKind.ProcedureUnfinished && (isBeforeStart || check.Origin == finding.Origin));
         if (procedure?.Origin is null)

@@ -22,7 +22,9 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
     /// <summary>Returns the certificates of those members of a separate etcd that answer.</summary>
     internal async Task<DatedCertificate[]> AskMembersAsync(CancellationToken cancel)
     {
-        var members = await Task.WhenAll(DeploymentFile.Read(layout).Clusters.SelectMany(cluster => ReadOrEmpty(() => OfEtcdMembers(cluster, cancel))));
+        var clusters = DeploymentFile.Read(layout).Clusters;
+        var answers = clusters.SelectMany(cluster => ReadOrEmpty(() => OfEtcdMembers(cluster, cancel)));
+        var members = await Task.WhenAll(answers);
         return [.. members.Where(member => member.Expires is not null).Distinct()];
     }
 
@@ -51,15 +53,19 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
     private static IEnumerable<DatedCertificate> OfTrustAnchors(HsmStatus hsm) =>
         hsm.Report.TrustAnchors.Select(anchor => new DatedCertificate(Kind.ClientCa, hsm.Cluster, anchor.Key, anchor.Value));
 
-    private IEnumerable<Task<DatedCertificate>> OfEtcdMembers(DeployedCluster cluster, CancellationToken cancel) =>
-        cluster.Member is null && new ClusterStore(layout, cluster).ForeignAccess is { } access
-            ? access.Endpoints.Select(async member => new DatedCertificate(
-                Kind.EtcdMember,
-                member,
-                member,
-                await MemberCertificate.AskExpiryAsync(member, access, cancel)
-            ))
-            : [];
+    private IEnumerable<Task<DatedCertificate>> OfEtcdMembers(DeployedCluster cluster, CancellationToken cancel)
+    {
+        if (cluster.Member is not null || new ClusterStore(layout, cluster).ForeignAccess is not { } access)
+        {
+            return [];
+        }
+
+        return access.Endpoints.Select(async member =>
+        {
+            var expires = await MemberCertificate.AskExpiryAsync(member, access, cancel);
+            return new DatedCertificate(Kind.EtcdMember, member, member, expires);
+        });
+    }
 
     // The server or HSM that needs a damaged settings file reports it. The other rows must still be shown.
     private static T[] ReadOrEmpty<T>(Func<IEnumerable<T>> part)

@@ -33,7 +33,8 @@ public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
     {
         // Each entry says how far the clock was ahead until the next entry. Only recent ones count, because a waiting
         // period has an end date by the clock at its start. `Owed` is time between boots that is not counted yet.
-        var recentJumps = time.Jumps.Where((_, i) => i == time.Jumps.Length - 1 || time.Counted - time.Jumps[i + 1].At < ShownFor).ToArray();
+        bool IsRecent(int i) => i == time.Jumps.Length - 1 || time.Counted - time.Jumps[i + 1].At < ShownFor;
+        var recentJumps = time.Jumps.Where((_, i) => IsRecent(i)).ToArray();
         var ahead = recentJumps[^1].Ahead - recentJumps.Min(jump => jump.Ahead);
         var delay = ahead + time.Owed;
         if (delay < MinJump)
@@ -41,6 +42,7 @@ public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
             return null;
         }
 
-        return new ClockStatus(delay, ahead < MinJump ? null : recentJumps[^1].At + recentJumps[^2].Ahead);
+        DateTimeOffset? jumped = ahead < MinJump ? null : recentJumps[^1].At + recentJumps[^2].Ahead;
+        return new ClockStatus(delay, jumped);
     }
 }

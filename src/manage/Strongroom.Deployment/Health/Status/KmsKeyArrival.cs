@@ -27,12 +27,12 @@ public sealed class KmsKeyArrival(Layout layout, TimeProvider time)
     }
 
     /// <summary>Returns the cluster's other HSMs on this machine that report that they lack the keys. It does not wait for busy HSMs.</summary>
-    public async Task<string[]> FindOthersLackingAsync(HsmRecord hsm, CancellationToken cancel) =>
-        [
-            .. (await new StatusReader(layout, time).ReadHsmsAsync(cancel))
-                .Hsms.Where(other => other.Cluster == hsm.Cluster && other.Hsm != hsm.Hsm && other.Report.Module.LacksKmsKeys)
-                .Select(other => other.Hsm),
-        ];
+    public async Task<string[]> FindOthersLackingAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
+        var others = status.Hsms.Where(other => other.Cluster == hsm.Cluster && other.Hsm != hsm.Hsm);
+        return [.. others.Where(other => other.Report.Module.LacksKmsKeys).Select(other => other.Hsm)];
+    }
 
     /// <exception cref="RefusalException">Further waiting is of no use.</exception>
     internal static bool HasArrived(HsmRecord hsm, HsmState state, bool lacksKeys, string? reportedCause, bool isLate)

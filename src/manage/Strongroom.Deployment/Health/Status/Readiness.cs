@@ -38,6 +38,8 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
         var reader = new StatusReader(layout, _time);
         var status = await WaitForHsmsAsync(reader, only: null, cancel);
         new HsmAddresses(layout).Follow(status.Hsms.ToDictionary(hsm => hsm.Hsm, hsm => hsm.Address));
+
+        // Waits for the servers, unless the HSMs that they need don't serve.
         using var deadline = new AnswerDeadline(ServersWithin, _time, cancel);
         for (var poll = new PollTimer(Within, _time); ; await poll.PauseAsync(cancel))
         {

@@ -42,7 +42,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     /// <summary>Adds everything else to the HSMs' status. Parts that exceed the budget get a fallback.</summary>
     internal async Task<DeploymentStatus> ReadAsync(Task<DeploymentStatus> hsms, TimeBudget budget, CancellationToken cancel)
     {
-        // All questions run at the same time, because each takes several seconds if an HSM does not answer.
+        // Start all questions before awaiting any, because each takes several seconds if an HSM does not answer.
         var servers = _servers.AskAsync(cancel);
         var elsewhere = ReadElsewhereAsync(cancel);
         var list = MachineList.Find(layout);
@@ -52,9 +52,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         var hsmStatus = await hsms;
         var etcd = AddEtcdAsync(hsmStatus, cancel);
         var settings = Task.Run(() => CheckSettings(hsmStatus), cancel);
-        var backups = Task.WhenAll(
-            BackupCheck.Run(layout, _time.GetUtcNow(), hsmStatus.Hsms).Select(cluster => budget.OrAsync(AddGapAsync(cluster, hsmStatus, cancel), cluster))
-        );
+        var backups = Task.WhenAll(BackupCheck.Run(layout, _time.GetUtcNow(), hsmStatus.Hsms).Select(WithGapAsync));
         var withServers = _servers.Add(hsmStatus, await servers);
         var etcdInTime = budget.OrAsync(etcd, hsmStatus, "etcd");
         var settingsInTime = budget.OrAsync(settings, [], "the shared settings");
@@ -70,6 +68,8 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             Forks = await forks,
             HasAskedOthers = machines is not null || elsewhere.IsCompleted,
         };
+
+        Task<BackupStatus> WithGapAsync(BackupStatus old) => budget.OrAsync(AddGapAsync(old, hsmStatus, cancel), old);
     }
 
     private async Task<BackupStatus> AddGapAsync(BackupStatus backups, DeploymentStatus status, CancellationToken cancel)
@@ -159,8 +159,15 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             return [];
         }
 
-        var others = LaggingKmsServers.Enrolled(status).Select(server => server.Name).Except([new KmsFiles(layout).Read()?.Server]).ToArray();
-        return others is [] ? [] : [.. new EndpointFiles(layout).Records.Read().All(ServerVersion.Kind).Where(version => others.Contains(version.Server))];
+        var enrolled = LaggingKmsServers.Enrolled(status).Select(server => server.Name);
+        var others = enrolled.Except([new KmsFiles(layout).Read()?.Server]).ToArray();
+        if (others is [])
+        {
+            return [];
+        }
+
+        var versions = new EndpointFiles(layout).Records.Read().All(ServerVersion.Kind);
+        return [.. versions.Where(version => others.Contains(version.Server))];
     }
 
     /// <summary>Asks the HSMs of other machines.</summary>

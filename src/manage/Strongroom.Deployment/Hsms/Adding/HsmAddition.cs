@@ -79,7 +79,7 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
 
         var cluster = new ClusterControl(layout).Adopt(id.Value, DeployedCluster.UnknownMode, time);
 
-        // After a restart of the machine, the HSM of an earlier run is down.
+        // Look for the HSM of an earlier run. FindUnjoinedAsync misses one that is down, as after a reboot.
         var isNewHere = cluster.Mode == DeployedCluster.UnknownMode;
         var earlierHsm = isNewHere ? Array.Find(new ClusterControl(layout).Hsms(cluster), candidate => !layout.HasJoined(candidate.Id)) : null;
         earlierHsm ??= await _provisioner.FindUnjoinedAsync(cluster, cancel);

@@ -62,8 +62,10 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                 .. StoreOptions(cluster),
             ];
             var checksShares = !RootsOfTrust.NeedsPerson(record.RootOfTrust) && wanted.Options.Contains("--share-set");
+            var takesPassphrase = RootsOfTrust.HasPassphrase(record.RootOfTrust) || checksShares;
             commands.ForgetSecrets();
-            if (await commands.ProvisionAsync(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust) || checksShares, cancel) != 0)
+            var exitCode = await commands.ProvisionAsync(arguments, takesPassphrase, cancel);
+            if (exitCode != 0)
             {
                 throw new RefusalException("No HSM was made; the lines above say why.", "Nothing was changed. Repeat the command.");
             }

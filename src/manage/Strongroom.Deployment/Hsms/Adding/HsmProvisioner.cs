@@ -68,14 +68,15 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         var state = RequireRunning(await StartProcessAsync(hsm, cancel));
         var secret = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
 
-        if (state == HsmRunState.Sealed && (commands.Source is SecretSource.Terminal or SecretSource.File || unsealsFromPipe))
+        var canUnseal = commands.Source is SecretSource.Terminal or SecretSource.File || unsealsFromPipe;
+        if (state == HsmRunState.Sealed && canUnseal)
         {
             if (commands.Source == SecretSource.Terminal)
             {
                 progress.Note($"{hsm.Hsm} runs. After every start it waits for its {secret}, also now:");
             }
 
-            // Only the HSM's state counts, because the HSM also refuses if the service has unsealed it meanwhile.
+            // Ignore the exit code: the command also fails if the service has unsealed the HSM meanwhile.
             _ = await commands.ProvisionAsync(["unseal", "--state", layout.Hsm(hsm.Id)], takesPassphrase: true, cancel);
             state = RequireRunning(await StartProcessAsync(hsm, cancel));
         }

@@ -76,6 +76,8 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
             record.Hsms.Any(placed => placed.Hsm == hsm) ? record : record with { Hsms = [.. record.Hsms, new PoolHsm(hsm, cluster.Cluster, host.Address)] }
         );
 
+        var usesFips = new ClusterControl(layout).Hsms(cluster).Any(own => FipsFiles.Of(layout, own.Id) is not null);
+
         // The other machine may run an earlier release, so all remote commands keep the first released spelling.
         string[] enroll =
         [
@@ -100,8 +102,10 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
             host.EtcdCertificate,
             "--etcd-key",
             host.EtcdKey,
-            .. new ClusterControl(layout).Hsms(cluster).Any(own => FipsFiles.Of(layout, own.Id) is not null) ? ["--machine-fips-module"] : (string[])[],
+            .. usesFips ? ["--machine-fips-module"] : (string[])[],
         ];
+
+        // The two commands take files. The shell lines pass them through standard output and standard input.
         var application = await host.RunAsync(
             $"f=$(mktemp -d) && {ShellLine(enroll)} --out \"$f/application\" >&2 && cat \"$f/application\"; s=$?; rm -rf \"$f\"; exit $s",
             "",

@@ -57,9 +57,11 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         await using var remaining = await ConnectToRemainingAsync(cluster, hsm, cancel);
         // If the HSM was on this machine and its removal was interrupted, its folder is still here.
         var isLeftHere = _folders.Contains(HsmId.Parse(hsm));
-        if (await ReleaseAsync(remaining, cluster, hsm, credentials, cancel))
+        var isMember = await ReleaseAsync(remaining, cluster, hsm, credentials, cancel);
+        if (isMember)
         {
-            await remaining.WithdrawHsmAsync(hsm, erase is null ? (ReadOnlyMemory<byte>?)null : await erase(), credentials, cancel);
+            var receipt = erase is null ? (ReadOnlyMemory<byte>?)null : await erase();
+            await remaining.WithdrawHsmAsync(hsm, receipt, credentials, cancel);
         }
         else if (!isLeftHere)
         {
@@ -145,8 +147,8 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         }
     }
 
-    // The HSM stores its receipt in its directory, because it can't sign another one. Returns null if the HSM can't prove anything, because it does not run or
-    // can't open its keys.
+    // Makes the HSM destroy its keys, and returns its receipt. The receipt is saved, because the HSM can't sign another
+    // one. Returns null if the HSM does not run or can't open its keys.
     private async Task<ReadOnlyMemory<byte>?> EraseAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var savedReceipt = new ErasureReceiptFile(ErasureReceiptFile.PathOf(layout, hsm));

@@ -218,6 +218,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
                 await afterStart();
             }
 
+            // The service may have the passphrase, so give it time to unseal the HSM.
             var current = await new Readiness(layout, time).StartAsync(cancel);
             for (var poll = new PollTimer(ServiceUnsealsWithin, time); StateOf(current) == HsmRunState.Sealed && !poll.IsOver; await poll.PauseAsync(cancel))
             {

@@ -31,7 +31,8 @@ public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets
     /// <summary>For a cluster without a list of machines: one clock per zone of the other HSMs, and our own.</summary>
     internal static MachineClocks OfHsms(IEnumerable<HsmDescription> others)
     {
-        var offsets = others.Where(hsm => hsm.Probe is { Failure: "" }).DistinctBy(hsm => hsm.Zone).ToDictionary(hsm => hsm.Hsm, hsm => hsm.Probe!.ClockOffset);
+        var probed = others.Where(hsm => hsm.Probe is { Failure: "" });
+        var offsets = probed.DistinctBy(hsm => hsm.Zone).ToDictionary(hsm => hsm.Hsm, hsm => hsm.Probe!.ClockOffset);
         offsets[Own] = TimeSpan.Zero;
         return new(offsets);
     }

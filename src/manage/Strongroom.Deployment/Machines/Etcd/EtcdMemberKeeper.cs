@@ -124,7 +124,8 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
         list.Keep(machines);
         var areAllMembers = machines.All(machine => machine.Stage == MachineStage.Member);
-        if (_isSettled && list.Files.IsTrustLoaded && areAllMembers && Time.GetElapsedTime(_lastCheck) < CheckEvery)
+        var isQuiet = _isSettled && list.Files.IsTrustLoaded && areAllMembers;
+        if (isQuiet && Time.GetElapsedTime(_lastCheck) < CheckEvery)
         {
             return;
         }
@@ -229,6 +230,8 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             }
 
             var voter = view.RequireVoter();
+
+            // The second of only two machines stays a learner. With two voters, the failure of either would stop etcd.
             var mustVote = !own.IsSecond || machines.Count(machine => machine.Stage != MachineStage.Leaving) >= 3;
             var status = view.Answers.GetValueOrDefault(own.Name);
             var listed = view.Find(own);
@@ -278,7 +281,8 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             }
         }
 
-        // Also true if a member must still restart to load the certificates, unless its machine is sealed or down.
+        // Whether another machine is busy, or must still restart its member to load the certificates. A machine that
+        // is sealed or down does not count.
         private async Task<bool> IsAnyRestartingAsync(IEnumerable<Machine> among, CancellationToken cancel)
         {
             var wantedTrust = MemberFiles.HashOf(MachineList.CertificatesOf(machines));
@@ -297,6 +301,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
                 return false;
             }
 
+            // Notes when a join is first seen, and undoes the join if it takes too long.
             if (Array.Find(machines, machine => machine.Stage == MachineStage.Joining) is not { } joining)
             {
                 keeper._silentJoin = null;

@@ -46,6 +46,7 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
             }
         }
 
+        // No voter has answered in time, so wait for the late ones.
         await foreach (var view in Task.WhenEach(views))
         {
             if (await view is { } late)
@@ -89,7 +90,7 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
             }
             catch (StoreAwayException)
             {
-                // Then there is an election.
+                // The handover only saves time. Without it, the others elect a leader.
             }
         }
     }

@@ -64,7 +64,9 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         view.RequireVoter();
         list.Files.NoteLoaded(list.Files.ReadTrusted());
         list.Files.NoteLearner(true);
-        SetPeers(string.Join(',', view.Listed.Select(member => $"{(member.PeerUrl == own.PeerUrl ? own.Name : member.Name)}={member.PeerUrl}")));
+        string NameOf(string peerUrl, string listedName) => peerUrl == own.PeerUrl ? own.Name : listedName;
+        var peers = view.Listed.Select(member => $"{NameOf(member.PeerUrl, member.Name)}={member.PeerUrl}");
+        SetPeers(string.Join(',', peers));
         await StartAsync(cancel);
     }
 

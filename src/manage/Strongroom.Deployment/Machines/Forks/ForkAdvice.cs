@@ -37,6 +37,7 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
             return null;
         }
 
+        // Another HSM or KMS server that has seen the missing commits, if there is one.
         var witness = facts.Missing.FirstOrDefault(head => !head.IsOwn && !head.IsOfBackup)?.Witness;
         var text = $"the store of {cluster} is forked: it lacks commits that {witness ?? facts.Backup ?? "this machine"} knows";
         var withoutReport = machines.Where(machine => machine.Fork is null);

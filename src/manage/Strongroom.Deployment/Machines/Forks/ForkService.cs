@@ -78,7 +78,8 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
     private (string, Func<CancellationToken, Task>) Loop(string name, TimeSpan interval, Func<CancellationToken, Task> step)
     {
         var failures = new RepeatFilter(cause => log.ForkStepFailed(name, cause));
-        return (name, stop => Background.RepeatAsync(interval, Time, cancel => Task.Run(() => step(cancel), cancel), IsExpected, failures.Report, stop));
+        Task StepAsync(CancellationToken cancel) => Task.Run(() => step(cancel), cancel);
+        return (name, stop => Background.RepeatAsync(interval, Time, StepAsync, IsExpected, failures.Report, stop));
     }
 
     private RepositoryCheck CheckOf(HsmRecord hsm) => _checks.GetOrAdd(hsm.Hsm, _ => new(layout, hsm));

@@ -31,18 +31,21 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         {
             var isExported = await ExportAsync(facts.Own, store, cancel);
             var position = isExported ? await Own.ReadPositionAsync(cancel) : null;
-            report = (report with { HasHistory = position is not null, Commits = position?.Sequence + position?.KmsSequence ?? 0 }).Write(list);
+            var commits = (position?.Sequence + position?.KmsSequence) ?? 0;
+            report = (report with { HasHistory = position is not null, Commits = commits }).Write(list);
         }
 
         if (report.HasHistory == true)
         {
             var comparison = await SideComparison.RunAsync(Own, store, cancel);
-            report = (report with { Difference = comparison.Counts, NewerBackup = facts.FindBackupAfter(await Own.ReadHeadsAsync(cancel)) }).Write(list);
+            var newerBackup = facts.FindBackupAfter(await Own.ReadHeadsAsync(cancel));
+            report = (report with { Difference = comparison.Counts, NewerBackup = newerBackup }).Write(list);
             report = (report with { OwnBackup = await BackUpOwnAsync(comparison, cancel) }).Write(list);
         }
 
         var earlierBackup = report.StoreBackup;
-        report = (report with { StoreBackup = await _backup.WriteAsync(store, "store", cancel), HasFailed = false }).Write(list);
+        var storeBackup = await _backup.WriteAsync(store, "store", cancel);
+        report = (report with { StoreBackup = storeBackup, HasFailed = false }).Write(list);
         if (earlierBackup is not null && earlierBackup != report.StoreBackup)
         {
             new SideBackupFiles(layout).Delete(earlierBackup);
@@ -134,6 +137,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
             }
         }
 
+        // A database that could not be read may have the lost side, so false would be wrong then.
         return lastFailure is null ? false : throw lastFailure;
 
         async Task<bool> EndsWithAnchorAsync()

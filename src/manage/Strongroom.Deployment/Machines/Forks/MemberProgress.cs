@@ -17,9 +17,9 @@ internal sealed class MemberProgress(TimeProvider time)
 
     // The members that are out of step with the leader, with the time since which they have made no progress.
     private Dictionary<string, (ulong Applied, long Since)> _behind = [];
-    private long? _silentSince;
-    private long? _unreadSince;
-    private long? _muteSince;
+    private long? _silentSince; // This machine's member does not answer, or knows no leader.
+    private long? _unreadSince; // There is a leader, but no voter lists the members.
+    private long? _muteSince; // This machine's member has not answered since its start, although a majority does.
     private bool _hasAnswered;
 
     /// <summary>Takes the next observation. Returns whether this machine's member must stop, and the others are a majority without it.</summary>
@@ -28,12 +28,12 @@ internal sealed class MemberProgress(TimeProvider time)
     {
         var leader = view.Answers.Values.FirstOrDefault(member => member.IsLeader);
         var isUnreadDespiteLeader = leader is not null && view.Voter is null;
-        _unreadSince = isUnreadDespiteLeader ? _unreadSince ?? time.GetTimestamp() : null;
-        var canRead = _unreadSince is not { } unreadSince || time.GetElapsedTime(unreadSince) < MaxStall;
+        _unreadSince = Track(_unreadSince, isUnreadDespiteLeader);
+        var canRead = !HasLasted(_unreadSince, MaxStall);
         var behind = view.Answers.Where(answer => leader is not null && IsOutOfStep(answer.Value, leader, canRead));
         _behind = behind.ToDictionary(answer => answer.Key, answer => (answer.Value.Applied, FindStallStart(answer.Key, answer.Value, leader!)));
         var status = view.Answers.GetValueOrDefault(own);
-        _silentSince = status is { Leader: not 0 } ? null : _silentSince ?? time.GetTimestamp();
+        _silentSince = Track(_silentSince, status is null or { Leader: 0 });
 
         var votingAnswers = view.Answers.Where(answer => answer.Value is { IsLearner: false, Leader: not 0 });
         string[] otherVoters = [.. votingAnswers.Select(answer => answer.Key).Where(name => name != own)];
@@ -41,8 +41,8 @@ internal sealed class MemberProgress(TimeProvider time)
         // A voter whose log contradicts the others' never finishes its start, and so never answers. If it leads, its heartbeats still prevent an election.
         _hasAnswered = status is not null || (_hasAnswered && !isCrashing);
         var isMissedByMajority = !_hasAnswered && otherVoters.Length > voters / 2 && otherVoters.Length < voters;
-        _muteSince = isMissedByMajority ? _muteSince ?? time.GetTimestamp() : null;
-        var isMute = _muteSince is { } muteSince && time.GetElapsedTime(muteSince) >= StartWithin + view.CopyTime;
+        _muteSince = Track(_muteSince, isMissedByMajority);
+        var isMute = HasLasted(_muteSince, StartWithin + view.CopyTime);
         if (isMute && leader is null)
         {
             return true;
@@ -53,10 +53,15 @@ internal sealed class MemberProgress(TimeProvider time)
             return otherVoters.Count(name => IsStuck(name, Grace + view.CopyTime)) > voters / 2;
         }
 
-        var keepsCrashing = isCrashing && _silentSince is { } since && time.GetElapsedTime(since) >= Grace;
+        var keepsCrashing = isCrashing && HasLasted(_silentSince, Grace);
         var hasFailed = isMute || IsStuck(own, Grace + view.CopyTime) || keepsCrashing;
         return hasFailed && view.Voter is not null && otherVoters.Count(name => !IsStuck(name, Grace / 4)) > voters / 2;
     }
+
+    // Returns since when a condition has been true without a break; null if it is false now.
+    private long? Track(long? since, bool isTrue) => isTrue ? since ?? time.GetTimestamp() : null;
+
+    private bool HasLasted(long? since, TimeSpan period) => since is { } start && time.GetElapsedTime(start) >= period;
 
     private static bool IsOutOfStep(MemberStatus member, MemberStatus leader, bool canRead) =>
         !member.IsLeader && member.Leader == leader.Id && (!canRead || (member.Applied, member.Revision) != (leader.Applied, leader.Revision));

@@ -42,10 +42,18 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
         var machines = list.Known;
         var view = await MemberView.ReadAsync(_etcd, machines, cancel);
         var isAnswering = view.Answers.ContainsKey(Member.Name);
-        _lastMajority = view.Voter is null ? _lastMajority : time.GetTimestamp();
-        var isInDoubt = view.Voter is null || (!isAnswering && !list.Data.IsSuspended);
-        _lastDoubt = isInDoubt ? time.GetTimestamp() : _lastDoubt;
-        var voters = view.Voter is null ? machines.Length : view.Voters;
+        var hasMajority = view.Voter is not null;
+        if (hasMajority)
+        {
+            _lastMajority = time.GetTimestamp();
+        }
+
+        if (!hasMajority || (!isAnswering && !list.Data.IsSuspended))
+        {
+            _lastDoubt = time.GetTimestamp();
+        }
+
+        var voters = hasMajority ? view.Voters : machines.Length;
         var isCrashing = !isAnswering && await IsCrashingAsync(cancel);
         var isUnfit = _progress.IsUnfit(view, Member.Name, voters, isCrashing);
 

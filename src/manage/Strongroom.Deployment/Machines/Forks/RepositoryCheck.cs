@@ -63,7 +63,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
             _isCompared = true;
             WarnOfUnproven(new(store.Epoch, store.Sequence));
 
-            // No backup has a later epoch than the store. So an unknown HSM was a former member, not a restore.
+            // If no backup has a later epoch than the store, an unknown HSM was a former member, not a restore.
             if (_listed?.All(backup => backup.Entry!.Position!.Epoch <= store.Epoch) == true)
             {
                 _files.WriteStrangers([]);
@@ -103,7 +103,8 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         {
             var all = await ListedBackup.ListAsync(repository(), deadline.Token);
             _listed = Array.FindAll(all, backup => backup is { Fault: null, Entry: { Position: not null } entry } && entry.Content == hsm.Cluster);
-            _proofs = [.. SignaturesOf(_listed).Take(MaxSignatures).Concat(ProofsOf(_listed)).Take(MaxProofs)];
+            var signatures = SignaturesOf(_listed).Take(MaxSignatures);
+            _proofs = [.. signatures.Concat(ProofsOf(_listed)).Take(MaxProofs)];
             RestoredElsewhere.Note(layout, hsm, _listed);
             cause = Array.Find(all, backup => backup.IsUnread)?.Fault;
         }

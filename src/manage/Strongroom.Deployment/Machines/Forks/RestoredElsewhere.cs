@@ -54,7 +54,8 @@ public static class RestoredElsewhere
         var epoch = backups.Select(backup => backup.Epoch).DefaultIfEmpty().Max();
         var newest = Array.FindAll(backups, backup => backup.Epoch == epoch);
 
-        // A freshly restored HSM also knows none of the HSMs, so something must show that this machine ran earlier.
+        // A freshly restored HSM also knows none of the newest backups' HSMs. Unlike that HSM, a replaced one has a
+        // lower epoch, or knows the HSM of some older backup.
         var wasEarlier = epoch > reached || backups.Any(backup => known.Contains(backup.Hsm));
         var isOutranked = wasEarlier && !newest.Any(backup => known.Contains(backup.Hsm));
         return isOutranked ? [newest[0].Id, .. newest.Select(backup => backup.Hsm).Distinct()] : [];

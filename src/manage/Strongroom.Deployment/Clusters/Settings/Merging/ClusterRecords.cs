@@ -124,7 +124,8 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     private Snapshot? TryRead(string? onlyHsm = null)
     {
         var failure = new Failure("it has no HSM of the cluster");
-        foreach (var hsm in Joined.Where(hsm => onlyHsm is null || hsm.Hsm == onlyHsm).OrderBy(hsm => hsm != _snapshot?.Hsm))
+        var candidates = Joined.Where(hsm => onlyHsm is null || hsm.Hsm == onlyHsm);
+        foreach (var hsm in candidates.OrderBy(hsm => hsm != _snapshot?.Hsm))
         {
             var began = TimeProvider.System.GetTimestamp();
             try
@@ -152,7 +153,8 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         return null;
     }
 
-    // Reads all pages. The HSM answers with version 0 if it can't read, and sends no records of a version that we have.
+    // Reads all pages, and begins again if the records change meanwhile. The HSM answers with version 0 if it can't
+    // read them. If _snapshot has the current version, the HSM sends no records.
     private async Task<(Snapshot? Snapshot, Failure Failure)> ReadAsync(HsmRecord hsm, ControlClient control)
     {
         var previous = _snapshot;
@@ -179,7 +181,8 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
             if (!page.More)
             {
                 var records = version == previous?.Version ? previous.Records : RecordSet.Empty.Apply(writes.Where(write => write.Path.Contains('/')));
-                return (new(hsm, version, TimeProvider.System.GetUtcNow().AddSeconds(-(double)page.Age), records), new(""));
+                var changed = TimeProvider.System.GetUtcNow().AddSeconds(-(double)page.Age);
+                return (new Snapshot(hsm, version, changed, records), new Failure(Cause: ""));
             }
         }
     }

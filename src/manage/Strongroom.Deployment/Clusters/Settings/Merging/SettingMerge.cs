@@ -80,6 +80,8 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     {
         var isRestored = store.Files.IsRestored;
         var mayEndRestore = !onlyCommits;
+
+        // The state of files and records when they were last all equal. Null if that is not known.
         var settledInputs = isRestored ? null : settled?.Find(store);
 
         // Without other machines, each commit also changes a file here. So the HSM need not be asked.
@@ -203,7 +205,8 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         var shared = Find(records, setting);
         var ownJson = SharedValue.JsonOf(ReadOwn());
         var isRestored = common is null && store.Files.IsRestored;
-        var isLeftOut = isRestored && ownJson is null && shared?.Json is not null && setting.IsLeftOutOfTrials && store.Files.IsTrial;
+        var isOnlyInRecord = ownJson is null && shared?.Json is not null;
+        var isLeftOut = isRestored && isOnlyInRecord && setting.IsLeftOutOfTrials && store.Files.IsTrial;
         var context = new MergeContext(setting.IsEssential, isRestored, setting.IsRestoredAsFile, isLeftOut);
         var step = SettingRules.Decide(ownJson, shared, common, context);
         if (step is MergeStep.Commit or MergeStep.Conflict && ReceiverChanges.Find(common, shared) is not null)
@@ -211,7 +214,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             return (MergeStep.FollowReceivers, ownJson);
         }
 
-        // Release 0.10.0 has stored only the hash of the common value.
+        // Release 0.10.0 has stored only the hash of the common value. Remember adds the JSON for ReceiverChanges.
         var lacksJson = setting.Name == ReceiverChanges.Setting && common is { Hash: not null, Json: null };
         return (step == MergeStep.None && lacksJson ? MergeStep.Remember : step, ownJson);
 

@@ -40,9 +40,9 @@ public static class MachinesReader
 
     // Whether a machine runs, but one of its parts may only have missed a deadline.
     private static bool IsLate(ObservedMachine observed) =>
-        observed
-            is { Ports: PortState.Open, State: null or { Hsm: MachineState.WithoutStore } or { Hsm: MachineState.Active, Apis: MachineState.Failing } }
-                or { IsMemberRunning: true, Store: MachineStatus.Silent };
+        observed is { Ports: PortState.Open, State: null or { Hsm: MachineState.WithoutStore } }
+        || observed is { Ports: PortState.Open, State: { Hsm: MachineState.Active, Apis: MachineState.Failing } }
+        || observed is { IsMemberRunning: true, Store: MachineStatus.Silent };
 
     private static async Task<MachinesStatus> ReadOnceAsync(MachineList list, IEtcdAdministrator etcd, TimeBudget budget, CancellationToken cancel)
     {
@@ -50,9 +50,10 @@ public static class MachinesReader
         var clocks = MachineClocks.ReadAsync(list, cancel);
         var members = MemberView.ReadAsync(etcd, machines, cancel);
         var alarm = FindAlarmAsync(etcd, members, cancel);
+        var others = machines.Where(machine => machine.Name != list.Member.Name);
         var observed = await Task.WhenAll(
             machines.Select(async machine =>
-                await ObserveAsync(machine, machines.Where(third => third.Name != list.Member.Name), members, budget, cancel) with
+                await ObserveAsync(machine, others, members, budget, cancel) with
                 {
                     IsOwn = machine.Name == list.Member.Name,
                     ClockFault = (await clocks).FaultOf(machine.Name),
@@ -106,7 +107,8 @@ public static class MachinesReader
         };
     }
 
-    // Asks third machines whether they reach `machine`. The first answer decides: its sender's name if yes, else null.
+    // Asks the other machines whether they reach `machine`. Only the first answer counts. Returns the name of its
+    // sender if that one reaches it, and otherwise null.
     private static async Task<string?> FindMachineThatReachesAsync(Machine machine, IEnumerable<Machine> others, CancellationToken cancel)
     {
         var answers = others

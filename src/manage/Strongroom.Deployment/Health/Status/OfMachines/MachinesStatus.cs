@@ -56,7 +56,8 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
     /// <param name="spareVoters"><see cref="MemberView.Spare"/>: negative if etcd has stopped.</param>
     internal static MachinesStatus Of(ObservedMachine[] observed, int spareVoters, string? alarm)
     {
-        var spare = observed is [] ? 0 : Math.Min(spareVoters, observed.Count(peer => peer.State is { Serves: true }) - 1);
+        var spareServing = observed.Count(peer => peer.State is { Serves: true }) - 1;
+        var spare = observed is [] ? 0 : Math.Min(spareVoters, spareServing);
         string[] away = [.. observed.Where(peer => peer is { IsOwn: false, ReachedBy: null, Ports: not PortState.Open }).Select(peer => peer.Machine.Name)];
         return new MachinesStatus([], spare, observed.Max(peer => peer.State?.OffSiteBackup), alarm)
         {
@@ -83,7 +84,8 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             return this;
         }
 
-        var agreeing = own with { State = OwnState.Of(reported, hsms.Where(hsm => own.Machine.Hsms.Contains(hsm.Hsm)), findings) };
+        var ownHsms = hsms.Where(hsm => own.Machine.Hsms.Contains(hsm.Hsm));
+        var agreeing = own with { State = OwnState.Of(reported, ownHsms, findings) };
         return Of(Array.ConvertAll(Observed, observed => observed.IsOwn ? agreeing : observed), SpareVoters, Alarm);
     }
 

@@ -21,14 +21,18 @@ public sealed record EtcdAccess(IReadOnlyList<string> Endpoints, string Ca, stri
             return null;
         }
 
-        return (FindPath("ca="), FindPath("cert="), FindPath("key=")) is ({ } ca, { } certificate, { } key)
-            ? new(members.Split(','), ca, certificate, key)
-            : null;
+        if (FindPath("ca=") is { } ca && FindPath("cert=") is { } certificate && FindPath("key=") is { } key)
+        {
+            return new(members.Split(','), ca, certificate, key);
+        }
 
-        string? FindPath(string name) =>
-            query.Split('&').FirstOrDefault(part => part.StartsWith(name, StringComparison.Ordinal)) is { } found
-                ? Uri.UnescapeDataString(found[name.Length..])
-                : null;
+        return null;
+
+        string? FindPath(string name)
+        {
+            var option = query.Split('&').FirstOrDefault(part => part.StartsWith(name, StringComparison.Ordinal));
+            return option is null ? null : Uri.UnescapeDataString(option[name.Length..]);
+        }
     }
 
     public static string[] ParseEndpoints(string list) => [.. list.Split(',').Select(ParseEndpoint)];
