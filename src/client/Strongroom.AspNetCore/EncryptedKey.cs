@@ -38,8 +38,9 @@ internal sealed record EncryptedKey(string Label, ulong? Handle, string Cipherte
     {
         // The label is needed because older elements have no handle, and a key that was imported again has a new one.
         var ciphertext = Convert.FromBase64String(Ciphertext);
+        var candidates = calls.Run((keys, cancel) => keys.FindAesGcmAsync(Handle, Label, cancel));
         HsmKeyRefusedException? refusal = null;
-        foreach (var key in calls.Run((keys, cancel) => keys.FindAesGcmAsync(Handle, Label, cancel)))
+        foreach (var key in candidates)
         {
             try
             {
@@ -51,7 +52,7 @@ internal sealed record EncryptedKey(string Label, ulong? Handle, string Cipherte
             }
             catch (HsmKeyRefusedException refused)
             {
-                refusal ??= refused;
+                refusal ??= refused; // Thrown only if no other key decrypts the secret.
             }
         }
 

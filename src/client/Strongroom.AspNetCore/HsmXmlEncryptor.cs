@@ -21,12 +21,14 @@ internal sealed class HsmXmlEncryptor(ProtectionCalls calls, StoredKeys stored, 
     // Returns the AES key of the newest stored key, or null. Applications with other users can use that AES key too.
     private HsmAesGcm? FindKeyInUse()
     {
-        var newest = stored.Read().Where(entry => entry.Secret?.Label == label).MaxBy(entry => (!entry.Key.IsRevoked, entry.Key.CreationDate));
+        // A revoked key is chosen only if all keys with the label are revoked.
+        var withLabel = stored.Read().Where(entry => entry.Secret?.Label == label);
+        var newest = withLabel.MaxBy(entry => (!entry.Key.IsRevoked, entry.Key.CreationDate));
         try
         {
             return newest?.Secret!.FindKey(calls);
         }
-        catch (Exception lost) when (lost is KeyNotFoundException or FormatException && newest!.Key.IsRevoked)
+        catch (Exception lost) when (lost is (KeyNotFoundException or FormatException) && newest!.Key.IsRevoked)
         {
             return null; // All stored keys with this label are revoked, so their AES key is no longer needed.
         }

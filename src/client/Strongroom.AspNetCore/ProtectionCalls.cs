@@ -24,7 +24,7 @@ internal sealed class ProtectionCalls(IServiceProvider services)
         using var deadline = new CancellationTokenSource();
         try
         {
-            // The timer of a token would need a thread of the pool.
+            // Wait here instead of using CancelAfter, whose timer would need a thread of the pool.
             var call = begin(keys, deadline.Token);
             if (Task.WaitAny([call], AnswerWithin) < 0)
             {

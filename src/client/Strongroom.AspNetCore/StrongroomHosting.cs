@@ -52,7 +52,8 @@ public static class StrongroomHosting
         services
             .AddOptions<KeyManagementOptions>()
             .Configure<ProtectionCalls, StoredKeys>((options, calls, stored) => options.XmlEncryptor = new HsmXmlEncryptor(calls, stored, label));
-        if (services.LastOrDefault(service => service.ServiceType == typeof(IKeyManager))?.ImplementationType == typeof(XmlKeyManager))
+        var keyManager = services.LastOrDefault(service => service.ServiceType == typeof(IKeyManager));
+        if (keyManager?.ImplementationType == typeof(XmlKeyManager)) // An application's own key manager is kept.
         {
             services.Replace(ServiceDescriptor.Singleton<IKeyManager, RereadingKeyManager>());
         }

@@ -59,7 +59,8 @@ public sealed class StrongroomOptions
     /// <summary>Adds the defaults that depend on other values, and checks the result.</summary>
     internal void Complete()
     {
-        if (User is null && PasswordSources == 0 && Environment.GetEnvironmentVariable("CLOUDHSM_PIN")?.Split(':', 2) is [var user, var password])
+        var hasNoLogin = User is null && PasswordSources == 0;
+        if (hasNoLogin && Environment.GetEnvironmentVariable("CLOUDHSM_PIN")?.Split(':', 2) is [var user, var password])
         {
             User = user;
             Password = password;

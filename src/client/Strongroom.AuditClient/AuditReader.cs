@@ -114,7 +114,8 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
     private LogSearch[] BeginSearches(EntryFilter filter, Func<string, ulong>? firstOf)
     {
         _filter = filter;
-        return _searches = [.. hsms.Select(hsm => new LogSearch(hsm, ArchiveOf(hsm), filter, firstOf?.Invoke(hsm.Hsm) ?? 0))];
+        _searches = [.. hsms.Select(hsm => new LogSearch(hsm, ArchiveOf(hsm), filter, firstOf?.Invoke(hsm.Hsm) ?? 0))];
+        return _searches;
     }
 
     // A new HSM can be given the id of a removed one. The copies under that id then belong to the new HSM.

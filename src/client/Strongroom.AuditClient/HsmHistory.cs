@@ -50,13 +50,14 @@ public sealed record HsmHistory(string Hsm)
             ListFormerHsmsReply page;
             do
             {
-                page = await admin.CallAsync<ListFormerHsmsRequest, ListFormerHsmsReply>(new(former.LastOrDefault()?.Hsm ?? ""), cancel);
+                var after = former.LastOrDefault()?.Hsm ?? ""; // Empty for the first page.
+                page = await admin.CallAsync<ListFormerHsmsRequest, ListFormerHsmsReply>(new(after), cancel);
                 former.AddRange(page.Hsms.Select(listed => new HsmHistory(listed.Hsm) { Left = AuditTime.FromMicroseconds((long)listed.Left) }));
             } while (page.Hsms.Length > 0);
         }
         catch (HsmRefusedException older) when (older.Rv == Ckr.FunctionNotSupported)
         {
-            await admin.ListAuditAsync(cancel); // checks the permission
+            await admin.ListAuditAsync(cancel); // Throws if the user may not read audit logs.
         }
 
         return former;

@@ -65,11 +65,12 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         var isWhole = false;
         var isNewest = index == _segments.Count - 1;
         _segments.Failure = null;
-        foreach (var copy in _segments[index].TakeWhile(_ => !isWhole))
+        foreach (var copy in _segments[index])
         {
             using var reader = await _segments.OpenAsync(copy, long.MaxValue, cancel);
             var scan = new SegmentScan();
-            foreach (var entry in scan.Read(reader).Where(entry => last is null || entry.Event.Sequence > last.Sequence))
+            var notYetRead = scan.Read(reader).Where(entry => last is null || entry.Event.Sequence > last.Sequence);
+            foreach (var entry in notYetRead)
             {
                 last = entry.Event;
                 _outline.Take(entry);
@@ -80,9 +81,14 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
             }
 
             // An earlier export has only the beginning of the segment that was open then.
-            isEarlyExport = archive.Unreachable is not null && copy.Start is null && !scan.IsBroken && _segments.Failure is null;
+            var isIntact = !scan.IsBroken && _segments.Failure is null;
+            isEarlyExport = archive.Unreachable is not null && copy.Start is null && isIntact;
             var isOpenInHsm = history.Segments is [.., var open] && copy == open;
-            isWhole = scan.IsClosed || (isOpenInHsm && !scan.IsBroken && _segments.Failure is null);
+            isWhole = scan.IsClosed || (isOpenInHsm && isIntact);
+            if (isWhole)
+            {
+                break;
+            }
         }
 
         if (!isNewest)

@@ -25,7 +25,8 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
     /// <summary>Returns the indexes of the segments that can have wanted events, or can report their loss.</summary>
     public async Task<int[]> SelectAsync(ulong first, DateTimeOffset? since, DateTimeOffset? until, DateTimeOffset? left, CancellationToken cancel)
     {
-        // Only the HSM lists when segments start. For archived ones that costs a download, so skip them if possible.
+        // The HSM lists when its segments start. Reading an archived segment's start costs a download, so skip the
+        // archived ("unlisted") segments if they ended before the period.
         var unlistedCount = _segments.TakeWhile(segment => segment[0].Start is null).Count();
         var endOfUnlisted = ListedStart(unlistedCount)?.Time ?? left;
         var firstIndex = first == 0 ? 0 : await FindSegmentWithAsync(first, cancel);
@@ -34,7 +35,7 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
             firstIndex = Math.Max(firstIndex, Math.Min(unlistedCount, Count - 1));
         }
 
-        // A clock can be set back, so times can't be bisected.
+        // A clock can be set back, so a binary search by time would miss segments.
         var needsStarts = since is not null || endOfUnlisted - until > ClockMargin;
         var startTimes = new DateTimeOffset?[Count];
         for (var index = firstIndex; index < Count; index++)
@@ -65,14 +66,9 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
             return start;
         }
 
-        start = ListedStart(index);
-        foreach (var copy in _segments[index].TakeWhile(_ => start is null))
-        {
-            using var reader = await OpenAsync(copy, StartBytes, cancel);
-            start = SegmentScan.ReadOpening(reader) is { } opening ? (opening.FirstSequence, opening.Time) : null;
-        }
-
-        return _starts[index] = start;
+        start = ListedStart(index) ?? await ReadStartAsync(index, cancel);
+        _starts[index] = start;
+        return start;
     }
 
     /// <summary>Downloads a copy. After an error, <see cref="Failure"/> is set and the copy is incomplete.</summary>
@@ -98,6 +94,20 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
     }
 
     private (ulong Sequence, DateTimeOffset Time)? ListedStart(int index) => _segments.ElementAtOrDefault(index)?[0].Start;
+
+    private async Task<(ulong Sequence, DateTimeOffset Time)?> ReadStartAsync(int index, CancellationToken cancel)
+    {
+        foreach (var copy in _segments[index])
+        {
+            using var reader = await OpenAsync(copy, StartBytes, cancel);
+            if (SegmentScan.ReadOpening(reader) is { } opening)
+            {
+                return (opening.FirstSequence, opening.Time);
+            }
+        }
+
+        return null;
+    }
 
     // Bisects for the last segment that is known to start at or before an event. Returns 0 if there is none.
     private async Task<int> FindSegmentWithAsync(ulong sequence, CancellationToken cancel)

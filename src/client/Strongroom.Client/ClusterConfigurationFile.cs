@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -31,8 +32,11 @@ internal static class ClusterConfigurationFile
 
     public static T Read<T>(string path, string? cluster, Func<JsonNode, T> read) => Parse(path, root => read(SelectCluster(root, path, cluster)));
 
-    public static DnsEndPoint[] ReadAddresses(JsonNode hsms, string host) =>
-        [.. hsms.AsArray().Where(hsm => (bool?)hsm!["enable"] ?? true).Select(hsm => new DnsEndPoint(Text(hsm!, host)!, Port(hsm!["port"])))];
+    public static DnsEndPoint[] ReadAddresses(JsonNode hsms, string host)
+    {
+        var enabled = hsms.AsArray().Where(hsm => (bool?)hsm!["enable"] ?? true);
+        return [.. enabled.Select(hsm => new DnsEndPoint(Text(hsm!, host)!, Port(hsm!["port"])))];
+    }
 
     /// <exception cref="InvalidDataException">The file does not have the content that <paramref name="read"/> expects.</exception>
     public static T Parse<T>(string path, Func<JsonNode, T> read)
@@ -90,13 +94,18 @@ internal static class ClusterConfigurationFile
             Zone = Text(cluster, "zone"),
             TriesAgain = cluster["options"] is not JsonObject options || Text(options, "retry_mode") != "off",
             Trust = ReadTrust(entry),
-            ClientCertificate = (Text(cluster, "client_cert_hsm_tls_path") ?? Text(cluster, "client_cert_path")) is { } certificate
-                ? ClientCertificateFile.Read(certificate, Text(cluster, "client_key_hsm_tls_path") ?? Text(cluster, "client_key_path"))
-                : null,
+            ClientCertificate = ReadClientCertificate(cluster),
         };
     }
 
-    // An HSM that was taken out of DNS is left out, unless it is the only one.
+    private static SslStreamCertificateContext? ReadClientCertificate(JsonNode cluster)
+    {
+        var certificate = Text(cluster, "client_cert_hsm_tls_path") ?? Text(cluster, "client_cert_path");
+        string? KeyPath() => Text(cluster, "client_key_hsm_tls_path") ?? Text(cluster, "client_key_path");
+        return certificate is null ? null : ClientCertificateFile.Read(certificate, KeyPath());
+    }
+
+    // Leaves out the HSMs whose names can't be resolved. Throws if that leaves none.
     private static IPEndPoint[] Resolve(IReadOnlyList<DnsEndPoint> hsms)
     {
         var addresses = new List<IPEndPoint>();

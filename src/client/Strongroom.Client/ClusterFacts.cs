@@ -62,8 +62,8 @@ public sealed class ClusterFacts
     {
         var listed = Array.ConvertAll(reply.Hsms, hsm => new DnsEndPoint(hsm.Address, (int)hsm.Port));
         var isBehindNat = !listed.Contains(new DnsEndPoint(asked.Address.ToString(), asked.Port));
-        var keepsHsms = isBehindNat || Hsms.Any(hsm => !IPAddress.TryParse(hsm.Host, out _));
-        return new(reply.Key, reply.NextKey, keepsHsms ? Hsms : listed);
+        var hasHostNames = Hsms.Any(hsm => !IPAddress.TryParse(hsm.Host, out _));
+        return new(reply.Key, reply.NextKey, isBehindNat || hasHostNames ? Hsms : listed);
     }
 
     private static string ParseKey(string? text) =>

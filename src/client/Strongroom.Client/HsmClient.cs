@@ -68,6 +68,7 @@ public sealed partial class HsmClient : IAsyncDisposable
     /// <summary>Closes the connections. The HSM then closes everything that the instance had open. Calls that wait for a connection fail.</summary>
     public ValueTask DisposeAsync() => _pool.DisposeAsync();
 
+    // Every catch below that neither throws nor returns sends the request again, with the same id.
     private async Task<TReply> SendAsync<TRequest, TReply>(TRequest request, CancellationToken cancel, ulong? number = null)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
@@ -102,6 +103,7 @@ public sealed partial class HsmClient : IAsyncDisposable
             }
             catch (HsmRefusedException refusal) when (isRepeated && request is LoginRequest && refusal.Rv == Ckr.UserAlreadyLoggedIn && Login.Ticket is null)
             {
+                // The first attempt has logged in, but its reply with the ticket was lost.
                 return (TReply)(object)await FetchLostTicketAsync(cancel).InContext();
             }
             catch (HsmRefusedException refusal) when (isRepeated && request is InitPinRequest)

@@ -71,7 +71,8 @@ public sealed class HsmSession : IAsyncDisposable
         var found = new List<ulong>();
         while (true)
         {
-            var request = new FindObjectsRequest(Id, template, found.Count == 0 ? 0 : found[^1], PageSize, []);
+            var after = found.LastOrDefault(); // 0 for the first page
+            var request = new FindObjectsRequest(Id, template, after, PageSize, []);
             var page = await Client.CallAsync<FindObjectsRequest, FindObjectsReply>(request, cancel).InContext();
             found.AddRange(page.Handles);
             if (!page.More || page.Handles.Length == 0)

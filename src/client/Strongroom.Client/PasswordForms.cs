@@ -29,7 +29,7 @@ public static class PasswordForms
             forms = [best, .. forms.Where(other => !Covers(best, other))];
         }
 
-        for (var index = 0; ; index++)
+        for (var index = 0; ; index++) // A wrong password moves on to the next form. The last refusal is thrown.
         {
             try
             {

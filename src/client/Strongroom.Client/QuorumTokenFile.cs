@@ -111,7 +111,8 @@ public static class QuorumTokenFile
     {
         try
         {
-            return TypedBase64.Decode((string?)node?[name] ?? throw new FormatException("it is missing"));
+            var text = (string?)node?[name] ?? throw new FormatException("it is missing");
+            return TypedBase64.Decode(text);
         }
         catch (Exception e) when (e is FormatException or InvalidOperationException)
         {

@@ -98,6 +98,7 @@ public sealed class StandingLogin : IAsyncDisposable
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SessionClosed or Ckr.SessionHandleInvalid)
         {
+            // Forget the lost session, unless another call has already replaced it.
             _ = Interlocked.CompareExchange(ref _session, null, session);
         }
 
@@ -199,12 +200,12 @@ public sealed class StandingLogin : IAsyncDisposable
             if (!_handles.TryGetValue(label, out var cached) || Time.GetElapsedTime(cached.Since) >= HandleLifetime)
             {
                 var askedAt = Time.GetTimestamp();
-                if (await FindOneAsync(label, cancel).InContext() is not { } only)
+                if (await FindOneAsync(label, cancel).InContext() is not { } found)
                 {
                     return null;
                 }
 
-                cached = (only, askedAt);
+                cached = (found, askedAt);
                 _handles[label] = cached;
             }
 

@@ -42,7 +42,8 @@ public sealed class StrongroomProcess : IAsyncDisposable
             {
                 if (line.Split(' ') is ["variables", var encoded])
                 {
-                    var pairs = Encoding.UTF8.GetString(Convert.FromBase64String(encoded)).TrimEnd('\0').Split('\0').Select(pair => pair.Split('=', 2));
+                    var variables = Encoding.UTF8.GetString(Convert.FromBase64String(encoded)); // NAME=VALUE\0…
+                    var pairs = variables.TrimEnd('\0').Split('\0').Select(pair => pair.Split('=', 2));
                     return new StrongroomProcess(process, pairs.ToDictionary(pair => pair[0], pair => pair[^1]));
                 }
             }

@@ -390,6 +390,7 @@ public sealed partial class Module : IAsyncDisposable
             return broken.GetBaseException();
         }
 
+        // A background task that has ended without a fault is not a cause, so keep waiting for the store.
         return _parts.Log is not null && first == _parts.Log.Broken ? await _parts.Log.Broken : await _store.Stopped;
     }
 }

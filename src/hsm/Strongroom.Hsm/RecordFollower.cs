@@ -120,7 +120,8 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
             case HsmObject item:
                 if (!view.Objects.TryGet(item.Handle, out _))
                 {
-                    view.Recent.Add(item.Creation, item.CreationPart, item.Handle, view.IsOpen ? TimeSpan.Zero : now.Wall - item.Created, now.SinceBoot);
+                    TimeSpan age = view.IsOpen ? TimeSpan.Zero : now.Wall - item.Created;
+                    view.Recent.Add(item.Creation, item.CreationPart, item.Handle, age, now.SinceBoot);
                 }
 
                 HsmObject versioned = item with { Version = change.Version };
@@ -196,7 +197,8 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
                 view.Kms.Remove(path);
                 break;
             case SharedRecord.Prefix:
-                view.Shared = view.Shared.With(new(path[SharedRecord.Prefix.Length..], default), clock.Now.SinceBoot);
+                var deleted = new SharedRecord(path[SharedRecord.Prefix.Length..], Content: default);
+                view.Shared = view.Shared.With(deleted, clock.Now.SinceBoot);
                 break;
             case ModuleRecord.Prefix when path == GcmUnwrapRecord.Path:
                 view.Settings = view.Settings with { TrustedGcmUnwrap = false };

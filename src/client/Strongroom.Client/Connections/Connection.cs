@@ -142,8 +142,10 @@ internal sealed class Connection : IAsyncDisposable
                 throw new HsmUnreachableException($"{_peer}: the connection was replaced", mayHaveTakenEffect: false);
             }
 
-            var sentAt = kind == CallKind.Anywhere ? Stopwatch.GetTimestamp() : 0;
-            var inFlight = kind == CallKind.Anywhere ? Hsm!.Connections.Load : 0;
+            // Only calls that any HSM can serve measure this HSM's pace. For other calls, inFlight is 0.
+            var isTimed = kind == CallKind.Anywhere;
+            var sentAt = isTimed ? Stopwatch.GetTimestamp() : 0;
+            var inFlight = isTimed ? Hsm!.Connections.Load : 0;
             _outbox.Send<TRequest, TReply>(id, _seen.Newest, request);
             _deadlines.Watch(call);
             using var cancelling = call.CancelWith(cancel);

@@ -43,7 +43,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         _lagCheck = new LagCheck(options.Patience, Connector, _hsms, _disposed.Token);
         _home = new Home(options.ListInterval, Connector, _hsms, _state, _scouts, _ownsConnector);
         _search = new HomeSearch(options, Connector, _hsms, _state, _home, _watch);
-        _awaySession = (Connector.NextId() * 2) + 1;
+        _awaySession = (Connector.NextId() * 2) + 1; // Odd ids are read-write sessions.
         sibling?._state.Stay();
     }
 
@@ -128,6 +128,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
     }
 
+    // Every algorithm of UseKeyToken except HMAC is asymmetric.
     private Lane LaneOf<TRequest>(TRequest request) =>
         _options.AsymmetricKmsConnections > 0 && request is UseKeyTokenRequest use && !use.Algorithm.StartsWith("HMAC", StringComparison.Ordinal)
             ? Lane.AsymmetricKms
@@ -147,10 +148,11 @@ internal sealed class ConnectionPool : IAsyncDisposable
             return null; // No call is connecting to the home yet, so this one must.
         }
 
-        var (connected, unconnected) = Spreading.Choose(_hsms, home, isHomeAway: !isConnected || home.Connections.IsSilent, static hsm => hsm.Connections.Load);
+        var isHomeAway = !isConnected || home.Connections.IsSilent;
+        var (connected, unconnected) = Spreading.Choose(_hsms, home, isHomeAway, static hsm => hsm.Connections.Load);
         if (unconnected is not null && isConnected)
         {
-            _ = _scouts.ReachAsync(unconnected);
+            _ = _scouts.ReachAsync(unconnected); // Connects in the background, for later calls.
         }
 
         return connected is null ? null : _scouts.Pick(connected, lane);
@@ -191,6 +193,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         return reply;
     }
 
+    // Repeats the call only if the home has moved to another HSM meanwhile.
     private async Task<TReply> CallStatelessAtHomeAsync<TRequest, TReply>(ulong id, TRequest request, Deadline giveUp, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
@@ -318,7 +321,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
                     return connection;
                 }
 
-                connection = null;
+                connection = null; // The idle connection was closed, so search for another one.
             }
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested && _disposed.IsCancellationRequested)

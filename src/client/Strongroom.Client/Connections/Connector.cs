@@ -159,6 +159,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         var wasAskedForCertificate = false;
         using var timeout = new CancellationTokenSource(within, OwnThreads.Time);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
+        // The handshake calls noteAsked if the HSM asks for a client certificate. That explains a failure of Hello.
         var explainsRefusal = options.StopsWhenCertificateIsRefused || certificate is not null;
         Action? noteAsked = explainsRefusal ? () => wasAskedForCertificate = true : null;
         var stream = await SecureStream.OpenAsync(address, options.ClusterId, trust, certificate, cancel, deadline.Token, noteAsked).InContext();

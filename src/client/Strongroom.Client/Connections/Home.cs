@@ -114,9 +114,11 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         try
         {
             var connection = state.MayMove && better != hsms.Home ? better.Connections.Pick() : null;
-            if (connection is null || state.TryMove(() => Settle(connection)))
+            // TryMove fails while calls are running. Then _better stays set, and a later call tries again.
+            var hasMoved = connection is not null && state.TryMove(() => Settle(connection));
+            if (hasMoved || connection is null)
             {
-                _better = null; // Done or no longer possible. Otherwise calls are running, and a later one tries again.
+                _better = null;
             }
         }
         finally

@@ -56,7 +56,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         return moved.Contains(true);
     }
 
-    // Tries every HSM once, and then pauses. Each pause is twice as long as the one before.
+    // Tries all HSMs in rounds, with growing pauses, until one answers, the time is over, or waiting can't help.
     private async Task<Connection> SearchAsync(Deadline giveUp, CancellationToken cancel)
     {
         var wasRefused = false;
@@ -70,8 +70,8 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                 return connection;
             }
 
-            // Waiting does not help if a server is not part of this cluster or refuses this client. An HSM that is just stopping looks like
-            // one that refuses the certificate, but only once.
+            // Waiting does not help if a server is not part of this cluster or refuses this client. A stopping HSM
+            // seems to refuse the certificate too, so only the second such refusal in a row is final.
             var isRefused = failure is HsmUnreachableException { IsCertificateRefused: true };
             var mayRecover = failure is HsmUnreachableException && !(isRefused && wasRefused);
             if (!mayRecover || !options.TriesAgain || giveUp.Left < pause.Length)
@@ -92,6 +92,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         }
     }
 
+    // Tries each HSM in turn, and moves the home to one that answers. Otherwise returns the most significant failure.
     private async Task<(Connection?, Exception?)> TryAllAsync(Deadline giveUp, TimeSpan within, bool isFirstRound, CancellationToken cancel)
     {
         List<KnownHsm> tried = [];
@@ -122,7 +123,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                     if (hsms.Next(tried) != hsm)
                     {
                         connection.Retire();
-                        continue;
+                        continue; // Try the better HSM first. This one is not marked as tried.
                     }
                 }
 
@@ -191,11 +192,13 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                 watch.Add(connection);
                 return connection;
             }
-            catch (HsmUnreachableException e) when (options.TriesAgain && patience.Left > pause.Length && !e.IsCertificateRefused && !Connector.IsPortClosed(e))
+            catch (HsmUnreachableException e) when (options.TriesAgain && patience.Left > pause.Length && MayBeBusy(e))
             {
                 await OwnThreads.DelayAsync(pause.Length, cancel).InContext();
             }
         }
+
+        static bool MayBeBusy(HsmUnreachableException e) => !e.IsCertificateRefused && !Connector.IsPortClosed(e);
     }
 
     // Ranks the failures of a search. The highest one says most about the cause, and is reported.

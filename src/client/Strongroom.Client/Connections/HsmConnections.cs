@@ -71,8 +71,8 @@ internal sealed class HsmConnections
         lock (_lock)
         {
             Connection[] all = [.. _all.Union([added])];
-            var outdated = beside is not null && !_all.Contains(beside) ? added : null;
-            _all = [.. all.Where(connection => connection.IsUsable && connection != outdated)];
+            var isBesideRetired = beside is not null && !_all.Contains(beside);
+            _all = [.. all.Where(connection => connection.IsUsable && !(isBesideRetired && connection == added))];
             retired = [.. all.Except(_all)];
         }
 

@@ -45,7 +45,7 @@ internal sealed class HsmLocation(IPEndPoint first)
             await _lookUp.WaitAsync(waitLeft > TimeSpan.Zero ? waitLeft : TimeSpan.Zero, OwnThreads.Time, cancel).InContextQuietly();
         }
 
-        return _tried = _last;
+        return _tried = _last; // HasMovedAsync compares with _tried.
     }
 
     /// <summary>Waits for the running DNS look-up. Returns whether it has found an address that is untried.</summary>

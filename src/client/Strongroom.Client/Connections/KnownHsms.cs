@@ -165,8 +165,8 @@ internal sealed class KnownHsms
     {
         var address = new IPEndPoint(IPAddress.Parse(place.Address), (int)place.Port);
 
-        // If an HSM was reached at an address in the options, keep this address while the HSM answers there. The address that the HSM
-        // reports may not be reachable from here.
+        // Find the known HSM by its address, else by its id. A working home or configured address is kept even if
+        // the HSM reports another address, which may not be reachable from here.
         var isWorkingHome = _home is { IsDown: false } home && home.Id == place.Hsm && _all.Contains(home);
         var hsm = (isWorkingHome ? _home : null)
             ?? Array.Find(_all, known => address.Equals(known.Location.Last))

@@ -65,8 +65,9 @@ internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms
         Connection? opened = null;
         try
         {
-            var connection = hsm.Connections.Pick() ?? (opened = await connector.OpenAsync(hsm, AnswerWithin, disposed).InContext());
-            await connector.PingAsync(connection, AnswerWithin, disposed).InContext();
+            var existing = hsm.Connections.Pick();
+            opened = existing is null ? await connector.OpenAsync(hsm, AnswerWithin, disposed).InContext() : null;
+            await connector.PingAsync(existing ?? opened!, AnswerWithin, disposed).InContext();
             return null;
         }
         catch (Exception e) when (e is HsmBehindException or HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)

@@ -148,7 +148,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         {
             using (new FirmLock(_lock))
             {
-                _isSending = false;
+                _isSending = false; // TryBeginSending sets it again if more frames are due.
                 if (!TryBeginSending())
                 {
                     return;

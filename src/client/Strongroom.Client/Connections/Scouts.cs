@@ -21,6 +21,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
     {
         lock (_lock)
         {
+            // Callers share a running attempt, which removes itself from _reaching when it ends.
             return _reaching.TryGetValue(hsm, out var running) ? running : _reaching[hsm] = OwnThreads.Start(() => ScoutAsync(hsm));
         }
     }

@@ -42,7 +42,11 @@ internal static class SecureStream
 
                 // Otherwise .NET would trust the machine's roots and fetch URLs from the server's certificate.
                 CertificateChainPolicy = trust.ChainPolicy(),
-                RemoteCertificateValidationCallback = (_, certificate, _, _) => (refusalReason = trust.Refuse(certificate as X509Certificate2)) is null,
+                RemoteCertificateValidationCallback = (_, certificate, _, _) =>
+                {
+                    refusalReason = trust.Refuse(certificate as X509Certificate2);
+                    return refusalReason is null;
+                },
             };
             if (OwnThreads.AreCurrent)
             {

@@ -56,28 +56,30 @@ internal sealed class SilenceCheck(
                     hsm.Connections.IsSilent = false;
                     ReplaceIfForgotten(connection);
                 }
-                else if (await connector.ProbeAsync(hsm, within, disposed).InContext() is { } failure)
+                else if (await connector.ProbeAsync(hsm, within, disposed).InContext() is not { } failure)
                 {
-                    if (await FindOtherAsync(hsm, within).InContext() is not { } other)
+                    acceptsConnections = true;
+                }
+                else if (await FindOtherAsync(hsm, within).InContext() is not { } other)
+                {
+                    excusedSilence = null;
+                    if (connection.Silence >= outageAfter && IsSilent())
                     {
-                        excusedSilence = null;
-                        if (connection.Silence >= outageAfter && IsSilent())
-                        {
-                            // On an idle connection, a repeated call would wait as long again.
-                            var outage = new OutageException($"no HSM has answered for {outageAfter.Value.TotalSeconds:0} s");
-                            watch.Connections.ToList().ForEach(open => open.GiveUp(outage));
-                        }
-                    }
-                    else if (connector.Hellos.Timeout(AnswerWithin) < 2 * within && IsSilent())
-                    {
-                        // Skipped if the other HSM was so slow that the timeout has doubled: this machine is busy.
-                        excusedSilence ??= connection.Silence;
-                        await LeaveAsync(connection, failure, other, isOverdue: connection.Silence - excusedSilence >= patience).InContext();
+                        // Give up all connections, or a repeated call would wait as long again on an idle one.
+                        var outage = new OutageException($"no HSM has answered for {outageAfter.Value.TotalSeconds:0} s");
+                        watch.Connections.ToList().ForEach(open => open.GiveUp(outage));
                     }
                 }
                 else
                 {
-                    acceptsConnections = true;
+                    // This machine is busy if the other HSM answered so slowly that the timeout has doubled.
+                    var isMachineBusy = connector.Hellos.Timeout(AnswerWithin) >= 2 * within;
+                    if (!isMachineBusy && IsSilent())
+                    {
+                        excusedSilence ??= connection.Silence;
+                        var isOverdue = connection.Silence - excusedSilence >= patience;
+                        await LeaveAsync(connection, failure, other, isOverdue).InContext();
+                    }
                 }
 
                 await WaitForPingAsync(pause.Length).InContext();

@@ -52,7 +52,7 @@ internal static class Spreading
     {
         var timeAtHome = isHomeAway ? double.MaxValue : ExpectedTime(home);
         (KnownHsm? Hsm, double Time) connected = (null, timeAtHome);
-        var unconnected = connected;
+        (KnownHsm? Hsm, double Time) unconnected = (null, timeAtHome);
         foreach (var hsm in hsms.All)
         {
             if (hsm == home || !hsm.IsListed || hsms.IsLost(hsm))

@@ -195,8 +195,11 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
             cancel
         );
 
-    private static HsmClient ClientFor(HsmClientOptions options) =>
-        new((options ?? throw new ArgumentNullException(nameof(options))) with { HasOwnThreads = true });
+    private static HsmClient ClientFor(HsmClientOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        return new(options with { HasOwnThreads = true });
+    }
 
     // Refuses an empty password, so that it does not count as a wrong attempt. A replaced file can briefly be empty.
     private static async ValueTask<byte[]> ReadPasswordAsync(Func<CancellationToken, ValueTask<string>> readPassword, CancellationToken cancel)

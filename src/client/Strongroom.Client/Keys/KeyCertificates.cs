@@ -97,7 +97,7 @@ internal sealed class KeyCertificates(StandingLogin login)
             }
             catch (CryptographicException)
             {
-                // The HSM stores any bytes as a certificate.
+                // Skip the object. The HSM does not check that its value is a certificate.
             }
         }
 

@@ -56,8 +56,13 @@ internal sealed class KeyCreation(StandingLogin login)
     // own key, and permits its use. The others delete their keys, and look again. An attempt can't be cancelled, because its key would stay.
     private async Task<ulong?> TryInStepsAsync(KeyTemplate template, CancellationToken cancel)
     {
-        for (var attempt = 0; attempt < Attempts && await CountOwnKeysAsync(template, cancel).InContext() == 0; attempt++)
+        for (var attempt = 0; attempt < Attempts; attempt++)
         {
+            if (await CountOwnKeysAsync(template, cancel).InContext() > 0)
+            {
+                return null;
+            }
+
             var handles = await login.AskAsync(session => GenerateUnusableAsync(session, template), cancel).InContext();
             if (await CountOwnKeysAsync(template, CancellationToken.None).InContext() == 1)
             {

@@ -44,8 +44,9 @@ internal sealed record KeyTemplate(KeyName Name, ulong Mechanism, ulong[] Uses, 
 
     private static WireAttribute Curve(ECCurve curve)
     {
+        var oid = curve.Oid?.Value ?? throw new CryptographicException("HSMs support only named curves.");
         var der = new AsnWriter(AsnEncodingRules.DER);
-        der.WriteObjectIdentifier(curve.Oid?.Value ?? throw new CryptographicException("HSMs support only named curves."));
+        der.WriteObjectIdentifier(oid);
         return new(Cka.EcParams, der.Encode());
     }
 }

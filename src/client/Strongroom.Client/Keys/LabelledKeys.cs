@@ -78,7 +78,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
                     : new CryptographicException($"The user's key with the label {template.Name.Label} does not permit this use. Choose another label.");
             }
 
-            await KeyCreation.PauseAsync(cancel).InContext();
+            await KeyCreation.PauseAsync(cancel).InContext(); // Another program may be creating the key right now.
         }
     }
 
@@ -99,6 +99,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         return keys;
     }
 
+    /// <summary>Deletes a key with its certificates and public keys. Returns true or throws.</summary>
     public async Task<bool> DeleteOneAsync(KeyName name, CancellationToken cancel)
     {
         RequireLabel(name.Label);
@@ -126,13 +127,15 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         return true;
     }
 
+    /// <summary>Deletes the user's own keys with this label, and their certificates. Returns true or throws.</summary>
     public async Task<bool> DeleteAllAsync(string label, CancellationToken cancel)
     {
         RequireLabel(label);
         var isFound = false;
         foreach (var objectClass in (ulong[])[Cko.PrivateKey, Cko.SecretKey, Cko.PublicKey])
         {
-            foreach (var handle in await login.FindOwnAsync([KeyTemplate.Number(Cka.Class, objectClass), KeyTemplate.Label(label)], cancel).InContext())
+            WireAttribute[] search = [KeyTemplate.Number(Cka.Class, objectClass), KeyTemplate.Label(label)];
+            foreach (var handle in await login.FindOwnAsync(search, cancel).InContext())
             {
                 ulong[] companions = [];
                 if (objectClass == Cko.PrivateKey && await TryReadPublicKeyAsync(handle, cancel).InContext() is { } publicKey)

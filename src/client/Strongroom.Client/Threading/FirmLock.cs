@@ -19,7 +19,7 @@ internal readonly ref struct FirmLock
                 Monitor.Enter(monitor);
                 if (isInterrupted)
                 {
-                    Thread.CurrentThread.Interrupt();
+                    Thread.CurrentThread.Interrupt(); // Passes the caught interrupt on to the thread's next wait.
                 }
 
                 return;

@@ -35,7 +35,8 @@ internal sealed class OwnTimers : TimeProvider
                     _nextDue = Math.Min(_nextDue, timer.FireIfDue(now));
                 }
 
-                Monitor.Wait(_running, _running.Count == 0 ? 0 : (int)Math.Min(_nextDue - now, int.MaxValue));
+                var millisecondsToNext = _running.Count == 0 ? 0 : (int)Math.Min(_nextDue - now, int.MaxValue);
+                Monitor.Wait(_running, millisecondsToNext);
             }
 
             _isWatched = false;

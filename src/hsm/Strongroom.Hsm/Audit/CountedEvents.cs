@@ -85,6 +85,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
         return true;
     }
 
+    // Whether an event is only counted instead of logged. Logging it uses up part of its daily allowance.
     private bool IsCountedWithoutLogin(in AuditEvent e)
     {
         bool needsNoKey = IsOfSession(e.Operation) || e.Operation is AuditOperation.Digest or AuditOperation.GenerateRandom or AuditOperation.SeedRandom;
@@ -93,7 +94,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
             return false;
         }
 
-        // A wrong password of an existing user leads to a lock, so it is logged for as long as that user's logins are.
+        // Wrong passwords can lock an existing user, so they are logged while the log still has room for logins.
         if (e.Result == Rv.PinIncorrect && !string.IsNullOrEmpty(e.TargetUser))
         {
             return !room.HasRoomForLogin(isAdmin: false) || !_wrongPasswords.TryTake();

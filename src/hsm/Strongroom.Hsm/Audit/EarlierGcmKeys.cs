@@ -18,7 +18,7 @@ internal static class EarlierGcmKeys
             cancel.ThrowIfCancellationRequested();
             if (e.Operation == AuditOperation.Start && e.Detail.Length > 0)
             {
-                break; // This start has a version number, which the affected releases did not log.
+                break; // The affected releases logged no version at their start, so this is a later release.
             }
 
             if (e is not { Mechanism: (uint)Ckm.AesGcm, Result: 0, Key: { } key })

@@ -23,7 +23,8 @@ internal sealed record LogRecovery(
     public static LogRecovery Read(string directory, AuditHead? stored)
     {
         var files = LogFiles.Segments(directory);
-        foreach (var empty in files.Reverse().TakeWhile(f => new FileInfo(f.Path).Length == 0))
+        var emptyAtEnd = files.Reverse().TakeWhile(file => new FileInfo(file.Path).Length == 0);
+        foreach (var empty in emptyAtEnd)
         {
             File.Delete(empty.Path); // the space that was reserved for the next segment
         }
@@ -43,7 +44,7 @@ internal sealed record LogRecovery(
             hasStoredHead = earlier.HasStoredHead;
             if (earlier.FirstSequence <= stored.Sequence)
             {
-                break;
+                break; // Older segments end before the head.
             }
         }
 

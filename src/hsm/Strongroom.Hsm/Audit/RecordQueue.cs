@@ -68,9 +68,10 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
                 return CountUnlogged();
             }
 
-            if ((e.Subject.Role == Role.None || Room.IsFull || e.Result != Rv.Ok) && Counted.TryCount(e))
+            bool mayBeCounted = e.Subject.Role == Role.None || Room.IsFull || e.Result != Rv.Ok;
+            if (mayBeCounted && Counted.TryCount(e))
             {
-                return _appended;
+                return _appended; // The event was counted instead of written.
             }
 
             if (!HasRoom)

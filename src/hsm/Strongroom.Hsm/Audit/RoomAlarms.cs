@@ -24,8 +24,9 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
     public void Raise()
     {
         var usage = writer.ReadUsage();
-        // The margin prevents small changes around a threshold from raising the alarm repeatedly.
-        _raisedAlarms = Math.Min(_raisedAlarms, Alarms.Count(alarm => usage.Fraction >= alarm.Fraction - 0.02));
+        // An alarm ends only 2 % below its threshold, so that small changes don't raise it repeatedly.
+        var alarmsInRange = Alarms.Count(alarm => usage.Fraction >= alarm.Fraction - 0.02);
+        _raisedAlarms = Math.Min(_raisedAlarms, alarmsInRange);
         while (_raisedAlarms < Alarms.Length && usage.Fraction >= Alarms[_raisedAlarms].Fraction)
         {
             var text = Alarms[_raisedAlarms++].Text;

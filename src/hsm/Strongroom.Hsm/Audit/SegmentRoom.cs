@@ -42,8 +42,10 @@ internal sealed class SegmentRoom(long segmentBytes)
             return false;
         }
 
-        bool hasNext = _fullAt == long.MaxValue;
-        if (!hasNext && !LeavesOfReserve(eighths: claim == RoomClaim.Admin ? 2 : 4, afterBytes: RoomFor(textBytes)))
+        // Without a next segment, admins must leave a quarter of the reserve free, and others half of it.
+        bool hasNextSegment = _fullAt == long.MaxValue;
+        int eighthsToLeave = claim == RoomClaim.Admin ? 2 : 4;
+        if (!hasNextSegment && !LeavesOfReserve(eighthsToLeave, afterBytes: RoomFor(textBytes)))
         {
             return false;
         }

@@ -134,8 +134,10 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             };
             var former = new FormerPassword(current.PasswordHash, current.Generation, generation, clock.Wall + overlap);
             DoneRequest[] doneRequests = records?.Invoke(generation) ?? [];
-            Change[] changes = [.. doneRequests.Select(done => Change.Put(done.Path, done.Write())), .. Write(changed).Changes];
-            return Proposal.Write<Outcome<UserRecord>>(changed, overlap > TimeSpan.Zero ? [.. changes, former.Put(changed.Name)] : changes);
+            IEnumerable<Change> donePuts = doneRequests.Select(done => Change.Put(done.Path, done.Write()));
+            Change[] changes = [.. donePuts, .. Write(changed).Changes];
+            Change[] keepFormer = overlap > TimeSpan.Zero ? [former.Put(changed.Name)] : [];
+            return Proposal.Write<Outcome<UserRecord>>(changed, [.. changes, .. keepFormer]);
         }
     }
 
@@ -252,8 +254,9 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return Refusals.UserExists;
         }
 
-        // Both log in as PKCS#11's security officer, so their names must differ.
-        if (role is Role.Admin or Role.Auditor && (_users.Find(Role.Admin, name) ?? _users.Find(Role.Auditor, name)) is not null)
+        // Admins and auditors both log in as PKCS#11's security officer, so their names must differ.
+        bool isOfficer = role is Role.Admin or Role.Auditor;
+        if (isOfficer && (_users.Find(Role.Admin, name) ?? _users.Find(Role.Auditor, name)) is not null)
         {
             return Refusals.OfficerExists;
         }

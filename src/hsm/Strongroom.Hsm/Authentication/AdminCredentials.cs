@@ -47,17 +47,18 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
             return await RequestAsync(statement, isFinal, tooFew: null, cancel); // Passwords don't count here.
         }
 
-        if (RefuseTooFew(admins.Value.Length, QuorumService.Cluster) is not { } refusal)
+        if (RefuseTooFew(admins.Value.Length, QuorumService.Cluster) is { } tooFew)
         {
-            foreach (UserRecord admin in admins.Value)
-            {
-                await _events.GavePasswordAsync(admin, statement);
-            }
-
-            return new Mandate(MandateOf(admins.Value, QuorumService.Cluster).Refuse, use: view => isFinal ? requests.EndRequestsFor(view, statement) : []);
+            return credentials.Count == 0 ? tooFew : await RequestAsync(statement, isFinal, tooFew, cancel);
         }
 
-        return credentials.Count == 0 ? refusal : await RequestAsync(statement, isFinal, refusal, cancel);
+        foreach (UserRecord admin in admins.Value)
+        {
+            await _events.GavePasswordAsync(admin, statement);
+        }
+
+        Mandate ofAdmins = MandateOf(admins.Value, QuorumService.Cluster);
+        return new Mandate(ofAdmins.Refuse, use: view => isFinal ? requests.EndRequestsFor(view, statement) : []);
     }
 
     /// <summary>Whether passwords count as approvals. Without a quorum they do, as a login suffices.</summary>
@@ -112,7 +113,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         });
 
     /// <summary>Returns the admins' names for the audit log. An unknown name is not logged, because it may be a mistyped password.</summary>
-    /// <param name="isDone">Whether the operation was permitted. Too few names then mean that a request did.</param>
+    /// <param name="isDone">Whether the operation was permitted. With too few names, a request permitted it.</param>
     public string NamesForAudit(IReadOnlyList<AdminCredential> credentials, bool isDone)
     {
         if (IsRequest(credentials))
@@ -128,8 +129,12 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     private static bool IsRequest(IReadOnlyList<AdminCredential> credentials) => credentials is [{ Name: "" }];
 
     // Adds an existing admin's name, which is public. An unknown name is left out: it may be a mistyped password.
-    private Cause WithAdminName(string admin, Cause refusal) =>
-        refusal.Rv is Rv.PinIncorrect or Rv.PinLocked && state.Users.Find(Role.Admin, admin) is not null ? AdminRefusals.OfAdmin(admin, refusal) : refusal;
+    private Cause WithAdminName(string admin, Cause refusal)
+    {
+        bool isAboutPassword = refusal.Rv is Rv.PinIncorrect or Rv.PinLocked;
+        bool namesAdmin = isAboutPassword && state.Users.Find(Role.Admin, admin) is not null;
+        return namesAdmin ? AdminRefusals.OfAdmin(admin, refusal) : refusal;
+    }
 
     private bool IsUnchanged(UserRecord admin) =>
         state.Users.Find(admin.Id) is { Locked: false } current && current.Role == admin.Role && current.Generation == admin.Generation;
@@ -153,7 +158,8 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         Outcome<RequestInfo> opened = await requests.OpenPartsAsync(statement, QuorumService.Cluster, cancel);
         if (!opened.IsOk)
         {
-            return tooFew is null || opened.Rv == Rv.DeviceMemory ? opened.Cause : tooFew;
+            bool lacksRoom = opened.Rv == Rv.DeviceMemory;
+            return lacksRoom ? opened.Cause : tooFew ?? opened.Cause;
         }
 
         Cause waits = AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Operations, opened.Value.Missing, statement);

@@ -111,15 +111,15 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
             changes.Add(Change.Put(ObjectRecord.PathOf(handle), record));
         }
 
-        int count = changes.Count;
-        bool isLast = count == _objects.OwnedBy(user.Id);
+        int given = changes.Count;
+        bool isLast = given == _objects.OwnedBy(user.Id);
         if (isLast)
         {
             changes.Add(Change.Delete(current.Path));
         }
 
         // Without changes, the user has got new objects since the handles were listed. The caller lists them again.
-        return changes.Count > 0 ? Proposal.Write<Outcome<(int, bool)>>((count, isLast), changes) : Refuse((0, false));
+        return changes.Count > 0 ? Proposal.Write<Outcome<(int, bool)>>((given, isLast), changes) : Refuse((0, false));
 
         static Proposal<Outcome<(int, bool)>> Refuse(Outcome<(int, bool)> answer) => Proposal.Refuse(answer);
     }
@@ -127,7 +127,8 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
     // Returns the object with its new owner. Refuses if too few users would remain to approve its use.
     private Outcome<HsmObject> HandOver(HsmObject item, UserRecord heir)
     {
-        HsmObject given = item with { Owner = heir.Id, SharedWith = [.. item.SharedWith.Where(other => other != heir.Id && _users.Find(other) is not null)] };
+        var remainingShares = item.SharedWith.Where(other => other != heir.Id && _users.Find(other) is not null);
+        HsmObject given = item with { Owner = heir.Id, SharedWith = [.. remainingShares] };
         int needed = given.HighestQuorum;
         return needed >= 2 && Approvers.Of(given, _users) < needed ? Refusals.QuorumNeedsUser : given;
     }

@@ -60,7 +60,8 @@ internal sealed class Lockout(UserTable users, Clock clock)
         }
 
         locks = counted.Locked;
-        return Proposal.Write<Outcome<UserRecord>>(isCorrect ? counted : Refusals.PinWrong, Change.Put(counted.Path, counted.Write()));
+        Outcome<UserRecord> answer = isCorrect ? counted : Refusals.PinWrong;
+        return Proposal.Write(answer, Change.Put(counted.Path, counted.Write()));
     }
 
     /// <summary>Whether this is the only admin who can log in.</summary>

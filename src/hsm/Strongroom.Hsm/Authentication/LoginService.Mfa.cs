@@ -129,10 +129,12 @@ internal sealed partial class LoginService
         return changed.WithoutValue();
     }
 
-    private static Permission PermissionToChangeMfa(Login? login, string name, Role role) =>
-        login is { Role: Role.CryptoUser } && role == Role.CryptoUser && string.Equals(login.Name, name, StringComparison.OrdinalIgnoreCase)
-            ? Permission.ChangeOwnMfa
-            : Permission.ChangeMfa;
+    private static Permission PermissionToChangeMfa(Login? login, string name, Role role)
+    {
+        bool areCryptoUsers = login is { Role: Role.CryptoUser } && role == Role.CryptoUser;
+        bool isOwn = areCryptoUsers && string.Equals(login!.Name, name, StringComparison.OrdinalIgnoreCase);
+        return isOwn ? Permission.ChangeOwnMfa : Permission.ChangeMfa;
+    }
 
     private static Role? RoleOf(LoginType type) =>
         type switch

@@ -37,6 +37,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
         {
             await loginLock.Gate.WaitAsync(cancel);
             using var releasedOnExit = new EnteredSemaphore(loginLock.Gate);
+            // Wait for an earlier attempt's delay. If that attempt was cancelled, this one must not fail.
             await loginLock.Delay.WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancel.ThrowIfCancellationRequested();
             Outcome<UserRecord> outcome = await attempt();

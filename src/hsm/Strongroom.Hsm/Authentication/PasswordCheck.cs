@@ -56,6 +56,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
             return refusal;
         }
 
+        // & does not short-circuit: the slow password hash runs even if the second factor is wrong.
         bool isCorrect = factor.Holds(user) & await MatchesAsync(password, user.PasswordHash, cancel);
         bool isOnlyPasswordWrong = !isCorrect && factor.Holds(user);
         FormerPassword? former = isOnlyPasswordWrong ? FormerPassword.Of(user, state, clock.Wall) : null;
@@ -111,7 +112,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         Outcome<UserRecord> counted = await committer.TryAsync(
             view =>
             {
-                locks = false;
+                locks = false; // The committer may evaluate this change several times.
                 return FindUnchanged(user) is { } current ? _lockout.Count(view, current, isCorrect, attempt, out locks) : Accounts.Refuse(Refusals.PinWrong);
             },
             cancel
@@ -121,6 +122,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
             await journal.RecordAsync(Events.LockUser.Of(AuditSubject.Hsm, Rv.Ok, user.Name, user.Role));
         }
 
+        // After an attempt that may not have been counted, even the correct password needs a commit.
         if (counted.Cause == Refusals.StoreFull || counted.Cause == Refusals.StoreBusy || counted.Cause == Refusals.CommitUnknown)
         {
             _uncounted[user.Id] = true;

@@ -23,7 +23,8 @@ public static class StoredAdmins
         }
 
         QuorumSettings quorum = await ReadAsync(QuorumRecord.Path) is { } settings ? QuorumRecord.Read(settings) : QuorumSettings.Initial;
-        if (credentials.DistinctBy(credential => credential.Name, StringComparer.OrdinalIgnoreCase).Count() < quorum.Quorum)
+        int adminCount = credentials.DistinctBy(given => given.Name, StringComparer.OrdinalIgnoreCase).Count();
+        if (adminCount < quorum.Quorum)
         {
             return AdminRefusals.TooFewToAccept(quorum.Quorum);
         }

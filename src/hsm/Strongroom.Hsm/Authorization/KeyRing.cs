@@ -101,7 +101,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return Refusals.KeyUnknown;
         }
 
-        TakenApproval? approval = null;
+        TakenApproval? approval = null; // gate.Pass sets it, after all other checks have passed
         return (item, standing) switch
         {
             ({ IsKey: false }, _) => Refusals.NotAKey,

@@ -40,7 +40,8 @@ internal sealed class OpenedCache<TName, TValue>(int capacity) : IDisposable
     {
         var entry = new Entry(name, value);
 
-        // Only the thread that takes an entry out may release it. AddOrUpdate can't tell which thread that is.
+        // Repeats until this thread has added the entry or replaced the old one. Only the thread that takes an
+        // entry out may release it, and AddOrUpdate can't tell which thread that is.
         while (!_entries.TryAdd(name, entry))
         {
             if (_entries.TryGetValue(name, out Entry? old) && _entries.TryUpdate(name, entry, old))

@@ -36,6 +36,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return new Mandate(view => Refuse(view, login!, service, ObjectHandle.None, approval?.Token), cause => approval?.End(cause));
         }
 
+        // No approved token fits. An approved request can still permit a named operation.
         if (operation is not { } named)
         {
             return passed.Cause;
@@ -54,6 +55,8 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     {
         Login? login = logins.Current(caller);
         Outcome<Mandate> admitted = Admit(caller, permission, operation);
+
+        // Open a request only if nothing but approvals is missing, and the operation can be described.
         if (admitted.Cause != Refusals.QuorumNeeded || !Permissions.CheckRole(login, permission).IsOk || (operation is null && operationText is null))
         {
             return admitted;
@@ -382,7 +385,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             _ = state.Users.Find(signer) is { } user ? view.Version(user.Path) : null; // depends on the signer's record
         }
 
-        int required = Required(service, key);
+        int required = Required(service, key); // Below 2, the caller needs no token.
         return required < 2 || (token is not null && IsAccepted(token) && CountValidSigners(token, key) >= required) ? null : Refusals.QuorumNeeded;
     }
 

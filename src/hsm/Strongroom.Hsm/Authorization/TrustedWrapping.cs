@@ -62,7 +62,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
             return RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps);
         }
 
-        // The private half would refuse to unwrap the result.
+        // The private half of a trusted pair unwraps only with RSA-AES, so it would refuse the result of OAEP.
         if (number == Pkcs11.Ckm.RsaPkcsOaep && item.Has(ObjectFlags.Trusted) && tokenObjects.PrivateHalvesOf(item).Any())
         {
             return Refusals.TrustedPairNeedsRsaAes;

@@ -53,7 +53,8 @@ internal sealed class NewKeys(
             MinTokenEpoch = state.Kms.NewestEpoch + 1,
         };
         Change[] changes = [EpochRecord.Put(key, sealedUnder: view.Position.Epoch), RotationRecord.Put(next)];
-        return isOrdered ? [.. changes, Change.Delete(NextKeyRecord.Path)] : changes; // It may have leaked too.
+        // If the old key may have leaked, the cluster's next TLS key may have leaked with it.
+        return isOrdered ? [.. changes, Change.Delete(NextKeyRecord.Path)] : changes;
     }
 
     public Change[] Schedule(int days) => [RotationRecord.Put(lasting.RecordOrFirst(Now) with { Days = days })];

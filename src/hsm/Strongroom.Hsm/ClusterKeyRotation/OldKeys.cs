@@ -54,11 +54,16 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
             return [];
         }
 
-        // Deletes the epoch records, then begins the second period. TicketEpoch keeps their note of ended tickets.
-        Change[] deleted = [.. EpochsUpTo(waiting.Before).Take(Committer.ChangesPerProposal - 1).Select(EpochRecord.PathOf).Select(Change.Delete)];
-        return deleted.Length > 0
-            ? [RotationRecord.Put(rotation with { TicketEpoch = state.Membership.OldestTicketEpoch }), .. deleted]
-            : [RotationRecord.Put(rotation with { Retiring = rotation.Retiring.Replace(waiting, new(waiting.Before, now.Wall, IsUnused: true)) })];
+        // The first period is over, so delete the epoch records. TicketEpoch keeps their note of ended tickets.
+        var batch = EpochsUpTo(waiting.Before).Take(Committer.ChangesPerProposal - 1);
+        Change[] deleted = [.. batch.Select(EpochRecord.PathOf).Select(Change.Delete)];
+        if (deleted.Length > 0)
+        {
+            return [RotationRecord.Put(rotation with { TicketEpoch = state.Membership.OldestTicketEpoch }), .. deleted];
+        }
+
+        var secondPeriod = new Retirement(waiting.Before, now.Wall, IsUnused: true);
+        return [RotationRecord.Put(rotation with { Retiring = rotation.Retiring.Replace(waiting, secondPeriod) })];
 
         bool IsOver(Retirement old) => now.IsOver(old.Since + Period, Period);
     }

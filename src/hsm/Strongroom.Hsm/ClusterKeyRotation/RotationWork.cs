@@ -55,6 +55,7 @@ internal sealed class RotationWork(
             {
                 await BeginScheduledAsync(cancel);
                 await ConfirmAsync(cancel);
+                // Both loops repeat until their step finds nothing left to write.
                 do
                 {
                     await StepAsync(newKeys.EndOldTickets, cancel);

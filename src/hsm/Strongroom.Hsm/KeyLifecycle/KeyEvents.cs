@@ -32,6 +32,7 @@ internal sealed class KeyEvents(ClusterView state, Journal journal)
         journal.Management(caller, e with { Detail = string.Join(", ", facts.OfType<string>()) });
         foreach (HsmObject item in new[] { key, publicHalf }.OfType<HsmObject>())
         {
+            // A key that is created for another user is logged as given to that user.
             if (state.Users.Find(item.Owner) is { } owner && (owner.Name, owner.Role) != (e.Subject.User, e.Subject.Role))
             {
                 LogUser(caller, e, Events.GiveKey, item, owner);

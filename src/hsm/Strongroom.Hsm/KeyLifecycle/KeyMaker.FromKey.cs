@@ -92,7 +92,7 @@ internal sealed partial class KeyMaker
         CancellationToken cancel
     )
     {
-        byte[]? ciphertext = null;
+        byte[]? ciphertext = null; // Encapsulate sets it. MakeAsync skips that if it recognises a repeated request.
         Outcome<NewObject> Encapsulate(Mechanism mechanism, KeyLease key) =>
             CheckSecret(raw, AttributeType.EncapsulateTemplate, key.Object)
                 .Then(template =>
@@ -167,13 +167,17 @@ internal sealed partial class KeyMaker
             ? MakeWith(Use.Derive, handle, caller, call, (_, other) => Derive(mechanism, call with { OtherKey = other.Material }, key, other.Object, raw))
             : Derive(mechanism, call, key, other: null, raw);
 
-    private Outcome<NewObject> Derive(Mechanism mechanism, MechanismCall call, KeyLease key, HsmObject? other, RawAttribute[] raw) =>
-        mechanism.DerivesData
-            ? DeriveData(mechanism, call, key, other, raw)
-            : CheckSecret(raw, AttributeType.DeriveTemplate, key.Object, other)
-                .Then(template =>
-                    mechanism.Derive(call, key.Material, TargetOf(template), mode).Then(material => NewObject.Derived(template, material, key.Object))
-                );
+    private Outcome<NewObject> Derive(Mechanism mechanism, MechanismCall call, KeyLease key, HsmObject? other, RawAttribute[] raw)
+    {
+        if (mechanism.DerivesData)
+        {
+            return DeriveData(mechanism, call, key, other, raw);
+        }
+
+        Outcome<CheckedTemplate> template = CheckSecret(raw, AttributeType.DeriveTemplate, key.Object, other);
+        var derived = template.Then(valid => mechanism.Derive(call, key.Material, TargetOf(valid), mode));
+        return derived.Then(material => NewObject.Derived(template.Value, material, key.Object));
+    }
 
     // Derives a data object whose length the template states. Keys with a derive template can only derive keys.
     private Outcome<NewObject> DeriveData(Mechanism mechanism, MechanismCall call, KeyLease key, HsmObject? other, RawAttribute[] raw)

@@ -68,7 +68,7 @@ internal sealed partial class KeyMaker
 
         using NewObject half = rebuilt.Value;
         ObjectKeeper.Build build = half.BuilderFor(stored.Value.Owner, sealedKeys, [], KeyTerms.None);
-        made = await keeper.AddAsync(caller, session, creation, [(false, build)], [], isUnique: false, cancel);
+        made = await keeper.AddAsync(caller, session, creation, [(Token: false, build)], [], isUnique: false, cancel);
         return made.IsOk ? new KeyPairHandles(made.Value.First, privateKey) : Refusals.HalfOfPairLost;
     }
 
@@ -81,16 +81,17 @@ internal sealed partial class KeyMaker
 
         using KeyMaterial key = sealedKeys.Open(privateKey);
         RawAttribute[] components = key.ComponentsOfPublicKey();
-        return Template
+        Outcome<CheckedTemplate> template = Template
             .DecodeNew(raw)
-            .Then(given => CheckedTemplate.From(given, Origin.Generate, (ObjectClass.PublicKey, keyType)))
-            .Then(template =>
-                template.Has(ObjectFlags.Token)
-                    ? Refusals.HalfOfPairLost
-                    : KeyImport
-                        .FromTemplate(ObjectClass.PublicKey, keyType, components, mode)
-                        .Then(material => NewObject.Generated(template, material, mechanism))
-            );
+            .Then(given => CheckedTemplate.From(given, Origin.Generate, (ObjectClass.PublicKey, keyType)));
+        if (template.IsOk && template.Value.Has(ObjectFlags.Token))
+        {
+            return Refusals.HalfOfPairLost; // only a session key is rebuilt
+        }
+
+        return template
+            .Then(_ => KeyImport.FromTemplate(ObjectClass.PublicKey, keyType, components, mode))
+            .Then(material => NewObject.Generated(template.Value, material, mechanism));
     }
 
     private Outcome<NewObject> Create(RawAttribute[] raw) =>
@@ -136,14 +137,15 @@ internal sealed partial class KeyMaker
             return Refusals.MechanismUnknown;
         }
 
-        return Both(Template.DecodeNew(rawPublic), Template.DecodeNew(rawPrivate))
-            .Then(given =>
-                Both(
-                    CheckedTemplate.From(given.Public, Origin.Generate, (ObjectClass.PublicKey, keyType)),
-                    CheckedTemplate.From(given.Private, Origin.Generate, (ObjectClass.PrivateKey, keyType))
-                )
+        var decoded = Both(Template.DecodeNew(rawPublic), Template.DecodeNew(rawPrivate));
+        var templates = decoded.Then(given =>
+            Both(
+                CheckedTemplate.From(given.Public, Origin.Generate, (ObjectClass.PublicKey, keyType)),
+                CheckedTemplate.From(given.Private, Origin.Generate, (ObjectClass.PrivateKey, keyType))
             )
-            .Then(templates => mechanism.GenerateKeyPair(call, rawPublic, mode).Then(pair => PairOf(pair, templates.Public, templates.Private, mechanism)));
+        );
+        Outcome<KeyPair> generated = templates.Then(_ => mechanism.GenerateKeyPair(call, rawPublic, mode));
+        return generated.Then(pair => PairOf(pair, templates.Value.Public, templates.Value.Private, mechanism));
     }
 
     private static Outcome<NewObject[]> PairOf(KeyPair pair, CheckedTemplate publicTemplate, CheckedTemplate privateTemplate, Mechanism mechanism)

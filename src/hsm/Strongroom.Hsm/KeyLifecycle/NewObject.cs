@@ -56,7 +56,11 @@ internal sealed class NewObject : IDisposable
     }
 
     /// <summary>Copies an object. The caller must still dispose the lease.</summary>
-    public static NewObject CopyOf(HsmObject copy, KeyLease source) => new(copy, source.HasMaterial && source.Material.TryRetain() ? source.Material : null);
+    public static NewObject CopyOf(HsmObject copy, KeyLease source)
+    {
+        bool isRetained = source.HasMaterial && source.Material.TryRetain();
+        return new(copy, isRetained ? source.Material : null);
+    }
 
     /// <summary>Adds an approval that was needed to create the key. Whether it is used up is decided when the object is stored.</summary>
     public void Await(TakenApproval? approval)

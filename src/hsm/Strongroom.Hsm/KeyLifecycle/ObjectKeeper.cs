@@ -100,7 +100,7 @@ internal sealed class ObjectKeeper(
                 }
             }
 
-            unusedRoom = 0;
+            unusedRoom = 0; // The session objects take all the reserved room.
             sessionItems.ForEach(caller.Objects.AddReserved);
             return result with { IsNew = true };
         }
@@ -223,7 +223,8 @@ internal sealed class ObjectKeeper(
         if (handle.IsSession)
         {
             Outcome<HsmObject> changed = ApplyChange(caller, session, handle, template);
-            return changed.IsOk && !caller.Objects.TryPut(changed.Value) ? Refusals.TooManyObjects : changed.WithoutValue();
+            bool isStored = changed.IsOk && caller.Objects.TryPut(changed.Value);
+            return isStored ? Outcome.Ok : changed.Cause ?? Refusals.TooManyObjects;
         }
 
         CreationId? creationId = creation is { } given ? new CreationId(caller.Instance, given) : null;

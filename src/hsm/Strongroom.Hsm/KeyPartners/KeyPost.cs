@@ -108,9 +108,8 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
         }
 
         using SecretBuffer? secret = parcel.To.Until > clock.Wall ? Open(parcel) : null;
-        return secret is null
-            ? Refusals.KeyAddressOld
-            : Seal(id, secret).Then(key => (Outcome<(ReceivedKey, KeyPartner)>)(key with { Details = parcel.Details }, partner));
+        Outcome<ReceivedKey> received = secret is null ? Refusals.KeyAddressOld : Seal(id, secret);
+        return received.Then<(ReceivedKey, KeyPartner)>(key => (key with { Details = parcel.Details }, partner));
     }
 
     private SecretBuffer? Open(KeyParcel parcel)
@@ -165,11 +164,12 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
             int at = 0;
             while (at < secret.Length)
             {
-                ReadOnlySpan<byte> encoded = secret.Span.Slice(at + LengthSize, BinaryPrimitives.ReadInt32BigEndian(secret.Span[at..]));
+                int length = BinaryPrimitives.ReadInt32BigEndian(secret.Span[at..]);
+                ReadOnlySpan<byte> encoded = secret.Span.Slice(at + LengthSize, length);
                 at += LengthSize + encoded.Length;
                 KeyToken token = KeyToken.Decode(id, encoded);
                 using KeyMaterial key = token.Key;
-                firstKind ??= (token.Spec.Name, token.Usage);
+                firstKind ??= (token.Spec.Name, token.Usage); // all tokens must be of this kind
                 if (maker.Find(token.Spec.Name, token.Usage) is { IsOk: false } refusal)
                 {
                     return refusal.Cause;

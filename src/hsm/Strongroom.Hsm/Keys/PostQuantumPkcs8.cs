@@ -16,10 +16,11 @@ internal static class PostQuantumPkcs8
     // Encodes PrivateKeyInfo. The secret is its last field, so all headers are built outside locked memory.
     public static SecretBuffer Write(PostQuantumParameterSet set, ReadOnlySpan<byte> secret)
     {
-        byte[] inner = Header(secret.Length == set.SeedSize ? SeedChoice : OctetString, secret.Length);
-        byte[] key = [.. Header(OctetString, inner.Length + secret.Length), .. inner];
+        byte[] choiceHeader = Header(secret.Length == set.SeedSize ? SeedChoice : OctetString, secret.Length);
+        byte[] keyHeaders = [.. Header(OctetString, choiceHeader.Length + secret.Length), .. choiceHeader];
         byte[] algorithm = [.. Header(Sequence, set.Oid.Length), .. set.Oid];
-        byte[] front = [.. Header(Sequence, Version.Length + algorithm.Length + key.Length + secret.Length), .. Version, .. algorithm, .. key];
+        int contentLength = Version.Length + algorithm.Length + keyHeaders.Length + secret.Length;
+        byte[] front = [.. Header(Sequence, contentLength), .. Version, .. algorithm, .. keyHeaders];
         using var encoded = SecretBuffer.Allocate(front.Length + secret.Length);
         front.CopyTo(encoded.Span);
         secret.CopyTo(encoded.Span[front.Length..]);

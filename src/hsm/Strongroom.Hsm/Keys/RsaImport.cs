@@ -96,7 +96,7 @@ internal static class RsaImport
             return KeyRefusals.ComponentInvalid.On(AttributeType.Modulus);
         }
 
-        // Either prime can be p, and the given numbers decide which. So both orders are tried.
+        // TryComplete fills in the missing numbers. Either prime can be p, so both orders are tried.
         bool isIncomplete = Array.Exists(numbers, number => number is null);
         if (isIncomplete && !TryComplete(numbers, isLargerFirst: true) && !TryComplete(numbers, isLargerFirst: false))
         {

@@ -58,7 +58,7 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
         DateTimeOffset? begun = replaces || !CanSeal ? now : null;
         var epochs = unlisted.Select(number => new TokenEpoch(number, keys.CheckOf(number), begun, now));
         var puts = epochs.Select(epoch => Change.Put(KmsRecords.PathOfEpoch(epoch.Number), KmsRecords.Write(epoch)));
-        var deletes = store.Holders.Keys.Where(_ => replaces).Select(hsm => Change.Delete(KmsRecords.PathOfHolder(hsm)));
+        var deletes = replaces ? store.Holders.Keys.Select(hsm => Change.Delete(KmsRecords.PathOfHolder(hsm))) : [];
         return Proposal.Write(Outcome.Ok, [.. puts, .. deletes]);
     }
 

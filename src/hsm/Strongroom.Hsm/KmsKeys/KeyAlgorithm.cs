@@ -46,7 +46,8 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
     public static KeyAlgorithm? Find(string name, KeyToken token, Use use)
     {
         KeyAlgorithm? found = Array.Find(All, algorithm => algorithm.Name == name);
-        string listedName = use == Use.Verify ? found?.VerifiesFor ?? name : name; // *_ANY_SALT counts as its base
+        // Key specs don't list the *_ANY_SALT algorithms. They can verify wherever their base algorithm is listed.
+        string listedName = use == Use.Verify ? found?.VerifiesFor ?? name : name;
         return found is not null && token.Spec.Row.AlgorithmsFor(token.Usage).Contains(listedName) ? found : null;
     }
 
@@ -86,7 +87,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         {
             Digest.Compute(hash, data, digest);
         }
-        else if (!data.TryCopyTo(digest) || data.Length != hash.Size)
+        else if (!data.TryCopyTo(digest) || data.Length != hash.Size) // The caller's digest is used as it is.
         {
             return MechanismRefusals.DataLength;
         }

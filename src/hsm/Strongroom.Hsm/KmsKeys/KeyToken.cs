@@ -48,15 +48,15 @@ internal sealed record KeyToken(KmsKeyId Id, KeySpec Spec, string Usage, ReadOnl
         }
 
         ReadOnlySpan<byte> rest = encoded[1..];
-        string spec = ReadText(ref rest);
+        string name = ReadText(ref rest);
         string usage = ReadText(ref rest);
-        return new KeyToken(
-            id,
-            KeySpec.Find(spec) ?? throw new FormatException($"This version does not know keys of the spec {spec}."),
-            usage,
-            rest[..MaterialIdSize].ToArray(),
-            KeyEncoding.Open(rest[MaterialIdSize..])
-        );
+        if (KeySpec.Find(name) is not { } spec)
+        {
+            throw new FormatException($"This version does not know keys of the spec {name}.");
+        }
+
+        byte[] materialId = rest[..MaterialIdSize].ToArray();
+        return new KeyToken(id, spec, usage, materialId, KeyEncoding.Open(rest[MaterialIdSize..]));
     }
 
     public bool TryRetain() => Key.TryRetain();

@@ -71,7 +71,8 @@ internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposabl
 
     private void Fill()
     {
-        // A Take just before _filling is reset starts no new thread. So the outer loop checks the stock once more.
+        // Take starts no thread while _filling is 1. So after resetting it, the outer loop checks the stock again,
+        // and continues if a pair is missing and no other thread has set _filling.
         do
         {
             try

@@ -76,7 +76,11 @@ internal sealed class TokenEpochs(
                 return;
             }
 
-            while (state.Membership.WrittenForm >= KmsRecords.FormOfKeptEpochs && secrets.Follow() && await StepAsync(cancel)) { }
+            bool hasStepped = true;
+            while (hasStepped && state.Membership.WrittenForm >= KmsRecords.FormOfKeptEpochs && secrets.Follow())
+            {
+                hasStepped = await StepAsync(cancel);
+            }
         }
         catch (IOException failed)
         {
@@ -176,8 +180,8 @@ internal sealed class TokenEpochs(
         }
 
         return await WriteAsync(
-            () => stored.All(secret => _view.Secrets.ContainsKey(secret.Epoch)),
-            [.. stored.Select(secret => KmsRecords.PathOfEpoch(secret.Epoch))],
+            isDue: () => stored.All(secret => _view.Secrets.ContainsKey(secret.Epoch)),
+            reliesOn: [.. stored.Select(secret => KmsRecords.PathOfEpoch(secret.Epoch))],
             changes,
             cancel
         );
@@ -217,11 +221,12 @@ internal sealed class TokenEpochs(
         ulong number = Math.Max(newest?.Number ?? 0, secrets.Epochs.Newest) + 1;
         using SecretBuffer key = SecretBuffer.Random(ClusterKeys.KeyLength);
         secrets.Epochs.Keep(number, key.Span);
-        var next = new TokenEpoch(number, KeyTokenKeys.CheckOf(key.Span), newest is null ? clock.Wall : null, clock.Wall);
+        DateTimeOffset? begun = newest is null ? clock.Wall : null;
+        var next = new TokenEpoch(number, KeyTokenKeys.CheckOf(key.Span), begun, clock.Wall);
         bool isWritten = await WriteAsync(
-            () => _view.Epochs.Values.MaxBy(epoch => epoch.Number)?.Number == newest?.Number,
-            [KmsRecords.PathOfEpoch(number), KmsRecords.PathOfEpoch((newest?.Number ?? 0) + 1)],
-            [Put(next)],
+            isDue: () => _view.Epochs.Values.MaxBy(epoch => epoch.Number)?.Number == newest?.Number,
+            reliesOn: [KmsRecords.PathOfEpoch(number), KmsRecords.PathOfEpoch((newest?.Number ?? 0) + 1)],
+            changes: [Put(next)],
             cancel
         );
 
@@ -262,9 +267,9 @@ internal sealed class TokenEpochs(
         TokenEpoch[] used = [.. allUsed.Where(epoch => clock.Wall - epoch.Used >= UseStoredEvery)];
         return used.Length > 0
             && await WriteAsync(
-                () => used.All(epoch => _view.Epochs.ContainsKey(epoch.Number)),
-                [.. used.Select(epoch => KmsRecords.PathOfEpoch(epoch.Number))],
-                [.. used.Select(epoch => Put(epoch with { Used = clock.Wall }))],
+                isDue: () => used.All(epoch => _view.Epochs.ContainsKey(epoch.Number)),
+                reliesOn: [.. used.Select(epoch => KmsRecords.PathOfEpoch(epoch.Number))],
+                changes: [.. used.Select(epoch => Put(epoch with { Used = clock.Wall }))],
                 cancel
             );
     }
@@ -277,9 +282,9 @@ internal sealed class TokenEpochs(
         {
             // The HSM that generated its key was removed before another HSM received the key, or a backup of that moment was restored.
             return await WriteAsync(
-                () => _view.Epochs.ContainsKey(lost.Number),
-                [KmsRecords.PathOfEpoch(lost.Number)],
-                [Change.Delete(KmsRecords.PathOfEpoch(lost.Number))],
+                isDue: () => _view.Epochs.ContainsKey(lost.Number),
+                reliesOn: [KmsRecords.PathOfEpoch(lost.Number)],
+                changes: [Change.Delete(KmsRecords.PathOfEpoch(lost.Number))],
                 cancel
             );
         }
@@ -322,8 +327,9 @@ internal sealed class TokenEpochs(
         var cancelled = _view.Deletions.Values.Where(end => end.IsCancelled && now.Since(end.At) > MaxMessageDelay);
         var keys = ended.Select(end => end.Key).Concat(cancelled.Select(end => end.Key));
         Change[] changes = [.. keys.Take(Committer.ChangesPerProposal).Select(KmsRecords.PathOfEnd).Select(Change.Delete)];
-        return changes.Length > 0 && await WriteAsync(() => true, [], changes, cancel);
+        return changes.Length > 0 && await WriteAsync(isDue: () => true, reliesOn: [], changes, cancel);
 
+        // Both the wall clock and the record of passed time must show the distance.
         bool IsLongBefore(DateTimeOffset end, DateTimeOffset begun) => end + MinEpoch < begun && now.Since(end) > now.Since(begun) + MinEpoch;
     }
 

@@ -26,6 +26,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
     public async ValueTask<bool> FollowAsync(CancellationToken cancel)
     {
         KeyHolder stored = state.Kms.Holders.GetValueOrDefault(hsm) ?? new KeyHolder(hsm, 0, default, default);
+        // If the store has this HSM's request, look for the answer.
         if (!_held.HasNewest && _requestKey is { } requestKey && stored.Asks.Span.SequenceEqual(requestKey.ReadPoint()))
         {
             return TakeAnswer(requestKey, stored.Answer);
@@ -35,12 +36,12 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
         if (_held.HasNewest)
         {
             ForgetRequestKey();
-            wanted = new KeyHolder(hsm, state.Kms.NewestEpoch, default, default);
+            wanted = new KeyHolder(hsm, state.Kms.NewestEpoch, Asks: default, Answer: default);
         }
         else
         {
             _requestKey ??= EvpKey.GenerateEc(EcCurve.P384);
-            wanted = new KeyHolder(hsm, _held.Newest, _requestKey.ReadPoint(), default);
+            wanted = new KeyHolder(hsm, _held.Newest, Asks: _requestKey.ReadPoint(), Answer: default);
         }
 
         return !IsSame(stored, wanted) && await WriteAsync(wanted, _ => true, cancel);

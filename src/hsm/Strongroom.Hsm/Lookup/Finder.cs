@@ -33,7 +33,8 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
     public List<ObjectHandle> Find(CallingInstance caller, Template narrow, Predicate<HsmObject> matches, ObjectHandle after, int limit)
     {
         var search = new Search(caller, logins.Current(caller), narrow, matches);
-        return Find(HasOwnNamesake(search) ? search.Where(item => search.IsOwn(item) || search.IsShared(item)) : search, after, limit);
+        bool IsOwnOrShared(HsmObject item) => search.IsOwn(item) || search.IsShared(item);
+        return Find(HasOwnNamesake(search) ? search.Where(IsOwnOrShared) : search, after, limit);
     }
 
     private static bool HasValue(Template query, AttributeType type) => query.TryGet(type, out ReadOnlyMemory<byte> value) && !value.IsEmpty;

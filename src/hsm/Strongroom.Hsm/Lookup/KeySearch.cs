@@ -26,8 +26,7 @@ internal sealed class KeySearch(Finder finder, AttributeReader reader)
             first = place >= 0 ? place + 1 : ~place;
         }
 
-        first = (int)Math.Min((long)first + skip, found.Count);
-        int next = first;
+        int next = (int)Math.Min((long)first + skip, found.Count); // index of the next match to read
         var keys = new List<(ObjectHandle, AttributeReading[])>();
         for (int bytes = 0; next < found.Count && keys.Count < limit && bytes < MaxBytes; next++)
         {
@@ -40,6 +39,7 @@ internal sealed class KeySearch(Finder finder, AttributeReader reader)
             }
         }
 
-        return new KeySearchPage(count ? found.Count : 0, keys, next < found.Count);
+        bool hasMore = next < found.Count;
+        return new KeySearchPage(count ? found.Count : 0, keys, hasMore);
     }
 }

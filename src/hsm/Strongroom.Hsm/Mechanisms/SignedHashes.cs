@@ -52,7 +52,7 @@ internal static class SignedHashes
             return true;
         }
 
-        // RFC 8017 8.1.1: the encoded message is one bit shorter than the modulus.
+        // Otherwise it must be PSS, whose encoded message is one bit shorter than the modulus (RFC 8017 8.1.1).
         Span<byte> message = stackalloc byte[(keyBits + 6) / 8];
         if (number is not [.., PssTrailer] || number.Length > message.Length)
         {

@@ -43,14 +43,15 @@ internal static class EpochStart
     }
 
     // Members are written under the previous epoch, because other HSMs need them to verify the new key.
-    private static IEnumerable<Change> Replace(MembershipView stored, IReadOnlyList<Member> members, ulong epoch) =>
-        [
-            .. members
-                .Where(member => !IsStored(stored, member))
-                .Select(member => Change.Put(MemberRecord.PathOf(member.Hsm), MemberRecord.Write(member)) with { Epoch = epoch }),
-            .. FormRecord.Raise(members, stored.WrittenForm),
-            .. stored.Members.Keys.Except(members.Select(member => member.Hsm)).Select(other => Change.Delete(MemberRecord.PathOf(other))),
-        ];
+    private static IEnumerable<Change> Replace(MembershipView stored, IReadOnlyList<Member> members, ulong epoch)
+    {
+        var changed = members.Where(member => !IsStored(stored, member));
+        var puts = changed.Select(member => Change.Put(MemberRecord.PathOf(member.Hsm), MemberRecord.Write(member)));
+        var removed = stored.Members.Keys.Except(members.Select(member => member.Hsm));
+        var deletes = removed.Select(hsm => Change.Delete(MemberRecord.PathOf(hsm)));
+        var underEpoch = puts.Select(put => put with { Epoch = epoch });
+        return [.. underEpoch, .. FormRecord.Raise(members, stored.WrittenForm), .. deletes];
+    }
 
     private static bool IsStored(MembershipView stored, Member member) =>
         stored.Members.TryGetValue(member.Hsm, out Member? old) && MemberRecord.Write(old).SequenceEqual(MemberRecord.Write(member));

@@ -23,6 +23,7 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
                     return Proposal.Refuse<Outcome<ClientTrustAnchor>>(Refusals.AnchorThere);
                 }
 
+                // References begin at 1, so 0 means that none is free.
                 int free = Enumerable.Range(1, MaxAnchors).FirstOrDefault(reference => !state.Anchors.ContainsKey(reference));
                 return free > 0 ? Write(new(free, certificates)) : Proposal.Refuse<Outcome<ClientTrustAnchor>>(Refusals.TooManyAnchors);
             },

@@ -77,7 +77,7 @@ internal static class Alteration
             {
                 AttributeType.Label or AttributeType.Id or AttributeType.Token or AttributeType.Private or AttributeType.Destroyable => true,
                 AttributeType.Sensitive or AttributeType.WrapWithTrusted or AttributeType.AlwaysAuthenticate => true, // these can only change to true
-                _ when flag != ObjectFlags.None => item.Has(flag) || (template.Set & flag) == 0,
+                _ when flag != ObjectFlags.None => item.Has(flag) || (template.Set & flag) == 0, // kept or cleared
                 _ => item.Attributes.TryGet(type, out ReadOnlyMemory<byte> value) && value.Span.SequenceEqual(template.Values[type].Span),
             };
             if (!permitted)

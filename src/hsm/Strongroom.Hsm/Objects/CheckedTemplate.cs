@@ -43,7 +43,9 @@ internal sealed class CheckedTemplate
     /// values, or omit them.</param>
     public static Outcome<CheckedTemplate> From(Template template, Origin origin, (ObjectClass Class, KeyType KeyType)? expected)
     {
-        if (expected is { } kind && ((template.Class ?? kind.Class) != kind.Class || (template.KeyType ?? kind.KeyType) != kind.KeyType))
+        bool hasOtherClass = template.Class is not null && template.Class != expected?.Class;
+        bool hasOtherKeyType = template.KeyType is not null && template.KeyType != expected?.KeyType;
+        if (expected is not null && (hasOtherClass || hasOtherKeyType))
         {
             return Refusals.MechanismMakesOtherKind;
         }
@@ -95,8 +97,9 @@ internal sealed class CheckedTemplate
                 return Refusals.AttributeNotOfKind.On(type);
             }
 
-            // CKA_TRUSTED may be given as false, because this is its default value.
-            if (rule.For(origin) == Given.Never || (rule.Later == Mutability.ByAdmin && (template.Set & AttributeKinds.FlagOf(type)) != 0))
+            // Only an admin can set CKA_TRUSTED, and only later. It may be given as false, which is its default.
+            bool setsAdminFlag = rule.Later == Mutability.ByAdmin && (template.Set & AttributeKinds.FlagOf(type)) != 0;
+            if (rule.For(origin) == Given.Never || setsAdminFlag)
             {
                 return Refusals.AttributeReadOnly.On(type);
             }

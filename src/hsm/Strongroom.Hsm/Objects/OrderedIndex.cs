@@ -83,7 +83,8 @@ internal sealed class OrderedIndex
         int taken = 0;
         for (int chunk = firstChunk; chunk < _chunks.Count; chunk++)
         {
-            foreach (Entry entry in CollectionsMarshal.AsSpan(_chunks[chunk])[(chunk == firstChunk ? start : 0)..])
+            int skipped = chunk == firstChunk ? start : 0;
+            foreach (Entry entry in CollectionsMarshal.AsSpan(_chunks[chunk])[skipped..])
             {
                 if (entry.Key != key || taken == handles.Length)
                 {

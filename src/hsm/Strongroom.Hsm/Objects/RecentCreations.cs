@@ -31,7 +31,8 @@ internal sealed class RecentCreations(TimeSpan kept, int limit)
         _results.AddOrUpdate(id, _ => Result.Of(part, handle), (_, old) => old.With(part, handle));
         lock (_order)
         {
-            _order.Enqueue((id, now + kept - (age > TimeSpan.Zero ? age : TimeSpan.Zero)));
+            TimeSpan timeLeft = age > TimeSpan.Zero ? kept - age : kept;
+            _order.Enqueue((id, now + timeLeft));
             while (_order.TryPeek(out (CreationId Id, TimeSpan Until) oldest) && (now > oldest.Until || _order.Count > limit))
             {
                 _order.Dequeue();

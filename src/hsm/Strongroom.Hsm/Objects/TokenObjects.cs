@@ -88,6 +88,7 @@ internal sealed class TokenObjects
             }
         }
 
+        // The first loop removes the viewers that remain, so the second one gets those that no longer see the object.
         List<Viewer> formerViewers = old is null ? [] : [.. Viewer.Of(old)];
         foreach (Viewer viewer in Viewer.Of(item))
         {

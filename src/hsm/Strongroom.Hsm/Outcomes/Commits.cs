@@ -80,6 +80,7 @@ internal static class Commits
         }
     }
 
+    // If the proposal succeeds, adds the changes that use up the mandate's approvals.
     private static Proposal<T> WithUseOfMandate<T>(Mandate mandate, ISealedView view, Proposal<T> proposal, Predicate<T> isDone)
     {
         Change[] use = isDone(proposal.Value) ? mandate.UseUp(view) : [];

@@ -261,14 +261,14 @@ public sealed class ApprovalRequests
     // recognizes its own mark if the change is evaluated again.
     private Mandate? PermitPart(string operation, QuorumService service, bool isFinal)
     {
-        ulong use = RandomNumber.Draw() | 1; // Never 0, which marks an operation as unused.
+        ulong mark = RandomNumber.Draw() | 1; // Never 0, which marks an operation as unused.
         return ValidRequests.FirstOrDefault(Allows) is { } found ? new Mandate(Refuse, use: UseUp) : null;
 
         bool Allows(RequestRecord request)
         {
             int index = request.Operations.IndexOf(operation);
             return index >= 0
-                && (!isFinal || request.Uses[index] == 0 || request.Uses[index] == use)
+                && (!isFinal || request.Uses[index] == 0 || request.Uses[index] == mark)
                 && Approvers(request).Count() >= _state.Quorum.Of(service);
         }
 
@@ -282,7 +282,7 @@ public sealed class ApprovalRequests
             }
 
             int index = request.Operations.IndexOf(operation);
-            return request.Uses[index] == 0 ? [(request with { Uses = request.Uses.SetItem(index, use) }).Put()] : [];
+            return request.Uses[index] == 0 ? [(request with { Uses = request.Uses.SetItem(index, mark) }).Put()] : [];
         }
     }
 
@@ -370,6 +370,7 @@ public sealed class ApprovalRequests
     {
         RequestRecord request = wanted with { Number = StoredRequests.Select(other => other.Number).DefaultIfEmpty().Max() + 1 };
         Change newest = Change.Put(Newest, Convert.FromHexString(request.Id));
+        // A request lasts one day. One that expires more than two days from now was opened with a wrong clock.
         Change[] expired =
         [
             .. StoredRequests.Where(other => other.Expires - Now is < -MaxSkew or > 2 * Day).Take(MaxWaiting).Select(other => Change.Delete(other.Path)),

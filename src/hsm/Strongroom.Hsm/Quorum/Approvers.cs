@@ -73,7 +73,7 @@ internal static class Approvers
 
                 after = handle;
             }
-        } while (count == handles.Length);
+        } while (count == handles.Length); // A full batch may be followed by more.
         return false;
     }
 }

@@ -167,8 +167,9 @@ public sealed class AuditRequests
 
         try
         {
-            IReadOnlyDictionary<ulong, DateTimeOffset> keys = await _log.FindEarlierGcmKeysAsync().WaitAsync(MaxSearch, cancel);
-            DateTimeOffset[] times = [.. keys.Where(key => _state.Objects.TryGet(new(key.Key), out _)).Select(key => key.Value)];
+            var lastUses = await _log.FindEarlierGcmKeysAsync().WaitAsync(MaxSearch, cancel);
+            var ofExistingKeys = lastUses.Where(use => _state.Objects.TryGet(new ObjectHandle(use.Key), out _));
+            DateTimeOffset[] times = [.. ofExistingKeys.Select(use => use.Value)];
             return new EarlierGcmUse(IsComplete: true, Keys: times.Length, Last: times.DefaultIfEmpty().Max());
         }
         catch (Exception e) when (e is TimeoutException or IOException or AuditFormatException or InvalidDataException)

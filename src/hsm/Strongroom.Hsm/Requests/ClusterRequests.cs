@@ -69,10 +69,10 @@ public sealed class ClusterRequests
     {
         Login? login = _logins.Current(caller);
         Outcome permitted = Permissions.Check(login, Permission.ReadClusterInfo);
-        bool all = Permissions.Check(login, Permission.ReadSettings).IsOk;
-        return permitted.IsOk
-            ? Offered.Where(setting => all || setting.IsOpen).Select(setting => (setting.Name, setting.Show(_state.Settings))).ToArray()
-            : permitted.Cause;
+        bool seesAll = Permissions.Check(login, Permission.ReadSettings).IsOk;
+        var visible = Offered.Where(setting => seesAll || setting.IsOpen);
+        var shown = visible.Select(setting => (setting.Name, setting.Show(_state.Settings)));
+        return permitted.IsOk ? shown.ToArray() : permitted.Cause;
     }
 
     /// <summary>Changes all the named settings or none. For admins, with the approvals for cluster changes.</summary>
@@ -163,7 +163,8 @@ public sealed class ClusterRequests
     {
         bool changesUnwrap = settings.TrustedGcmUnwrap != _state.Settings.TrustedGcmUnwrap;
         Change[]? form = settings.NeedsNewestForm ? FormRecord.Demand(_state.Membership, view) : [];
-        if (form is null || (changesUnwrap && _state.Membership.WrittenForm < ModuleRecord.Form))
+        bool canStoreUnwrap = _state.Membership.WrittenForm >= ModuleRecord.Form;
+        if (form is null || (changesUnwrap && !canStoreUnwrap)) // form is null if an HSM can't read the newest format
         {
             return Proposal.Refuse<Outcome>(Refusals.ProgramTooOld);
         }

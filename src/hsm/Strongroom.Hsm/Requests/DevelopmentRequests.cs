@@ -83,7 +83,8 @@ public sealed class DevelopmentRequests
 
         deletedPaths.AddRange(_state.Users.All.Select(user => user.Path).Except(remaining.Select(user => user.Path)));
         IEnumerable<Change> written = remaining.Except(_state.Users.All).Select(user => Change.Put(user.Path, user.Write()));
-        foreach (Change[] batch in written.Concat(deletedPaths.Select(Change.Delete)).Chunk(Committer.ChangesPerProposal))
+        IEnumerable<Change> changes = written.Concat(deletedPaths.Select(Change.Delete));
+        foreach (Change[] batch in changes.Chunk(Committer.ChangesPerProposal)) // A failure skips the other batches.
         {
             done = done.IsOk ? await _committer.TryAsync(_ => Proposal.Write(Outcome.Ok, batch), cancel) : done;
         }

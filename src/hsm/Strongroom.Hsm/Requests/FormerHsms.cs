@@ -12,7 +12,8 @@ internal static class FormerHsms
         MembershipView membership = state.Membership;
         ILookup<string, DateTimeOffset> removals = membership.Removed.ToLookup(removed => removed.Hsm, removed => removed.At);
 
-        // A restore drops HSMs without a record of their removal, but the heads of their logs stay. Every present HSM was admitted after it.
+        // A restore drops HSMs without a record of their removal, but the heads of their logs stay.
+        // All present HSMs were admitted after the restore, so the first admission stands for its time.
         DateTimeOffset restored = membership.Members.Values.Select(member => member.Admitted).DefaultIfEmpty().Min();
         List<(string Hsm, DateTimeOffset Left)> former = [.. removals.Select(times => (times.Key, times.Max()))];
         foreach (AuditHead head in state.AuditHeads.Values)

@@ -95,14 +95,7 @@ public sealed class KeyPartnerRequests
     /// <summary>Ends the exchange of keys with a cluster. For admins.</summary>
     public ValueTask<Outcome> WithdrawAsync(CallingInstance caller, string name, CancellationToken cancel) =>
         _enrolments.ChangeAsync(caller, Events.WithdrawKeyPartner, name, Refusals.KeyPartnerName, name, mandate =>
-            _committer.TryAsync(
-                mandate,
-                view =>
-                    view.Version(KmsRecords.PathOfPartner(name)) is null
-                        ? Proposal.Refuse<Outcome>(Refusals.KeyPartnerMissing)
-                        : Proposal.Write(Outcome.Ok, Change.Delete(KmsRecords.PathOfPartner(name))),
-                cancel
-            )
+            _committer.TryAsync(mandate, view => ProposeRemoval(view, KmsRecords.PathOfPartner(name)), cancel)
         );
 
     /// <summary>Returns a multi-Region key, encrypted for a partner's address. For KMS servers.</summary>
@@ -152,6 +145,12 @@ public sealed class KeyPartnerRequests
         }
 
         return partner.Key.Span.SequenceEqual(_post.PublicKey) ? Refusals.KeyPartnerSelf : null;
+    }
+
+    private static Proposal<Outcome> ProposeRemoval(ISealedView view, string path)
+    {
+        Proposal<Outcome> missing = Proposal.Refuse<Outcome>(Refusals.KeyPartnerMissing);
+        return view.Version(path) is null ? missing : Proposal.Write(Outcome.Ok, Change.Delete(path));
     }
 
     private ValueTask<Outcome> WriteAsync(Mandate mandate, KeyPartner partner, CancellationToken cancel) =>

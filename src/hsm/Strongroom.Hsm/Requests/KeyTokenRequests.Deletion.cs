@@ -22,7 +22,8 @@ public sealed partial class KeyTokenRequests
     /// <param name="version">Version of the message; null for a server of an earlier release, whose messages have no version.</param>
     public async ValueTask<Outcome> SetEndAsync(CallingInstance caller, KmsCall call, int days, ulong? version, CancellationToken cancel)
     {
-        Outcome done = days is not 0 and (< MinWait or > MaxWait) ? Refusals.KmsWait : _ring.Admit(caller);
+        bool isValidWait = days is 0 or (>= MinWait and <= MaxWait);
+        Outcome done = isValidWait ? _ring.Admit(caller) : Refusals.KmsWait;
         if (done.IsOk)
         {
             done = await _committer.TryAsync(view => ProposeDeletion(view, call.Key, days, version), cancel);
@@ -65,8 +66,9 @@ public sealed partial class KeyTokenRequests
     {
         string path = KmsRecords.PathOfEnd(key.ToString());
         ScheduledDeletion? scheduled = view.Version(path) is null ? null : _state.Kms.Deletions.GetValueOrDefault(key.ToString());
+        bool cancels = days == 0;
         bool isEnding = scheduled is { IsCancelled: false };
-        bool keepsState = isEnding == (days > 0); // days is 0 for a cancellation
+        bool keepsState = cancels ? !isEnding : isEnding;
         bool isKnownOrOutdated = version is null ? keepsState : version <= scheduled?.Version;
         if (isKnownOrOutdated)
         {
@@ -75,10 +77,11 @@ public sealed partial class KeyTokenRequests
 
         if (isEnding && _ring.HasEnded(key))
         {
-            return Proposal.Refuse<Outcome>(days == 0 ? Refusals.KmsKeyEnded : Outcome.Ok);
+            return Proposal.Refuse<Outcome>(cancels ? Refusals.KmsKeyEnded : Outcome.Ok);
         }
 
-        var deletion = new ScheduledDeletion(key.ToString(), _ring.EndIn(TimeSpan.FromDays(days)), version ?? scheduled?.Version ?? 0, IsCancelled: days == 0);
+        DateTimeOffset end = _ring.EndIn(TimeSpan.FromDays(days));
+        var deletion = new ScheduledDeletion(key.ToString(), end, version ?? scheduled?.Version ?? 0, cancels);
         if (_state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds)
         {
             return Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(deletion)));
@@ -89,6 +92,7 @@ public sealed partial class KeyTokenRequests
             return Proposal.Refuse(Outcome.Ok);
         }
 
-        return Proposal.Write(Outcome.Ok, days == 0 ? Change.Delete(path) : Change.Put(path, KmsRecords.WriteUnordered(deletion)));
+        Change change = cancels ? Change.Delete(path) : Change.Put(path, KmsRecords.WriteUnordered(deletion));
+        return Proposal.Write(Outcome.Ok, change);
     }
 }

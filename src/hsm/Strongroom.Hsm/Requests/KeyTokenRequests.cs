@@ -286,8 +286,12 @@ public sealed partial class KeyTokenRequests
         bool isNewReport = server is not null && oldest > 0 && _state.Kms.Renewals.GetValueOrDefault(server) != oldest;
         if (isNewReport && _state.Membership.WrittenForm >= KmsRecords.FormOfKeptEpochs)
         {
-            done =
-                oldest > _state.Kms.SealingEpoch ? Refusals.KmsEpochUnknown : await _committer.TryAsync(view => ProposeRenewal(view, server!, oldest), cancel);
+            if (oldest > _state.Kms.SealingEpoch)
+            {
+                return Refusals.KmsEpochUnknown;
+            }
+
+            done = await _committer.TryAsync(view => ProposeRenewal(view, server!, oldest), cancel);
         }
 
         return done.IsOk ? _state.Kms.SealingEpoch : done.Cause;

@@ -133,31 +133,29 @@ public sealed class KmsRotationRequests
     {
         if (next != caller.Instance)
         {
-            return await ChangeAsync(
-                caller,
-                Events.RotateKmsKey,
-                "by schedule",
-                server => IsDue(server) ? EnrolNext(server, next) : Proposal.Refuse(server.NextKey == next ? Outcome.Ok : Refusals.KmsRotationNotDue),
-                cancel
-            );
+            return await ChangeAsync(caller, Events.RotateKmsKey, "by schedule", EnrolIfDue, cancel);
         }
 
-        Outcome done = await ChangeAsync(
-            caller,
-            Events.ReplaceKmsIdentity,
-            detail: null,
-            server =>
-                server.NextKey != next
-                    ? Proposal.Refuse(Outcome.Ok)
-                    : Write(Put(server with { Key = next, NextKey = null }), Put(Current with { Wanted = _state.Kms.NewestEpoch + 1 })),
-            cancel
-        );
+        Outcome done = await ChangeAsync(caller, Events.ReplaceKmsIdentity, detail: null, Confirm, cancel);
         if (done.IsOk)
         {
             await _epochs.FollowAsync(cancel);
         }
 
         return done;
+
+        Proposal<Outcome> EnrolIfDue(EnrolledKmsServer server)
+        {
+            Outcome ifNotDue = server.NextKey == next ? Outcome.Ok : Refusals.KmsRotationNotDue;
+            return IsDue(server) ? EnrolNext(server, next) : Proposal.Refuse(ifNotDue);
+        }
+
+        Proposal<Outcome> Confirm(EnrolledKmsServer server)
+        {
+            EnrolledKmsServer confirmed = server with { Key = next, NextKey = null };
+            Change OrderNextEpoch() => Put(Current with { Wanted = _state.Kms.NewestEpoch + 1 });
+            return server.NextKey != next ? Proposal.Refuse(Outcome.Ok) : Write(Put(confirmed), OrderNextEpoch());
+        }
     }
 
     private static Change Put(MetadataRotation rotation) => Change.Put(KmsRecords.PathOfRotation, KmsRecords.Write(rotation));

@@ -214,7 +214,8 @@ public sealed class LoginRequests
 
     private void LogLogin(CallingInstance caller, LoginType type, ReadOnlyMemory<byte> pin, Rv result)
     {
-        Interlocked.Increment(ref result == Rv.Ok ? ref _loginsDone : ref _loginsRefused);
+        ref var counter = ref result == Rv.Ok ? ref _loginsDone : ref _loginsRefused;
+        Interlocked.Increment(ref counter);
         Role role = type == LoginType.SecurityOfficer ? Role.Admin : Role.CryptoUser;
         Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = _users.SplitPin(pin, role);
         role = split.IsOk ? _users.RoleOfLogin(role, split.Value.Name) : role;

@@ -148,14 +148,19 @@ public sealed partial class MembershipRequests
         string statement,
         bool isFinal,
         CancellationToken cancel
-    ) =>
-        allowsAutoJoin && credentials.Count == 0 && _state.Settings.AutoJoin
-            ? new Mandate(view =>
-            {
-                view.Version(ClusterSettings.Path); // makes the change depend on the settings
-                return _state.Settings.AutoJoin ? null : Refusals.AdminsDecide;
-            })
-            : await _credentials.ProveAsync(credentials, statement, cancel, isFinal);
+    )
+    {
+        if (!allowsAutoJoin || credentials.Count > 0 || !_state.Settings.AutoJoin)
+        {
+            return await _credentials.ProveAsync(credentials, statement, cancel, isFinal);
+        }
+
+        return new Mandate(view =>
+        {
+            view.Version(ClusterSettings.Path); // makes the change depend on the settings
+            return _state.Settings.AutoJoin ? null : Refusals.AdminsDecide;
+        });
+    }
 
     private async ValueTask RecordAsync(AuditOperation operation, string hsm, IReadOnlyList<AdminCredential> credentials, Outcome done)
     {

@@ -113,11 +113,9 @@ public sealed class NewAdminRequests
         }
 
         using NewAdmin chosen = opened.Value;
-        var admin = new UserRecord(existing?.Id ?? Accounts.DrawId(), name, Role.Admin, await _accounts.HashAsync(chosen.Password, cancel), generation)
-        {
-            TokenKey = chosen.Key,
-            Approves = true,
-        };
+        UserId id = existing?.Id ?? Accounts.DrawId();
+        byte[] hash = await _accounts.HashAsync(chosen.Password, cancel);
+        var admin = new UserRecord(id, name, Role.Admin, hash, generation) { TokenKey = chosen.Key, Approves = true };
         if (Approvers.WithSharedKeys(_users.All.Append(admin)).Contains(admin))
         {
             return Refusals.ApprovalKeyInUse;

@@ -104,8 +104,9 @@ public sealed class QuorumRequests
         Outcome<IReadOnlyList<string>> done = _gate.Approve(caller, approvalData, signatures);
 
         // Log one event for each known signer. A caller without a login can't make the log grow this way.
+        int maxLogged = who.Role == Role.None ? 0 : ClusterLimits.MaxQuorumSignatures;
         IEnumerable<(string? Name, Role Role)> signers =
-            from signature in signatures.Take(who.Role == Role.None ? 0 : ClusterLimits.MaxQuorumSignatures)
+            from signature in signatures.Take(maxLogged)
             where Enum.IsDefined(signature.Role) && signature.Role != Role.None
             let name = _state.Users.NameForAudit(signature.User, signature.Role)
             where name is not null

@@ -58,7 +58,7 @@ public sealed class SharedRecordRequests
             return BadName;
         }
 
-        string? unapproved = null;
+        string? unapproved = null; // Propose sets it to the operation that admins must still approve.
         Outcome<ulong> done = await _committer.TryAsync(view => Propose(view, version, record, out unapproved), cancel);
         if (done.Cause == Refusals.QuorumNeeded && unapproved is not null)
         {
@@ -117,7 +117,8 @@ public sealed class SharedRecordRequests
             return Proposal.Write<Outcome<ulong>>(next.Version, [change, .. requirement.Changes]);
         }
 
-        if (_requests.Permit(requirement.OperationText, QuorumService.Cluster, isFinal: !requirement.IsStep) is { } mandate && mandate.Refuse(view) is null)
+        var mandate = _requests.Permit(requirement.OperationText, QuorumService.Cluster, isFinal: !requirement.IsStep);
+        if (mandate is not null && mandate.Refuse(view) is null)
         {
             return Proposal.Write<Outcome<ulong>>(next.Version, [change, .. requirement.Changes, .. mandate.UseUp(view)]);
         }

@@ -92,8 +92,8 @@ public sealed class UserRequests
             _journal.Management(caller, Events.GiveKey.Of(who, done.Rv, ObjectHandle.None, heir, Role.CryptoUser));
         }
 
-        string detail = string.Create(CultureInfo.InvariantCulture, $"{(done.IsOk ? done.Value : 0)} objects to {heir}");
-        LogUser(caller, who, Events.DeleteUser, auditName, Role.CryptoUser, done.WithoutValue(), done.IsOk ? detail : null);
+        var detail = done.IsOk ? string.Create(CultureInfo.InvariantCulture, $"{done.Value} objects to {heir}") : null;
+        LogUser(caller, who, Events.DeleteUser, auditName, Role.CryptoUser, done.WithoutValue(), detail);
         return done;
     }
 
@@ -115,10 +115,10 @@ public sealed class UserRequests
         string? auditName = _users.NameForAudit(name, role);
         bool wasLocked = IsLocked(auditName, role);
         Login? login = _logins.Current(caller);
-        bool isOwn = login is not null && login.Role == role && role != Role.Admin && string.Equals(login.Name, name, StringComparison.OrdinalIgnoreCase);
+        bool isOwn = login?.Role == role && string.Equals(login.Name, name, StringComparison.OrdinalIgnoreCase);
         Outcome<UserRecord> done = await _gate.RunAsync(
             caller,
-            isOwn ? Permission.ChangeOwnPassword : Permission.ChangePasswords,
+            isOwn && role != Role.Admin ? Permission.ChangeOwnPassword : Permission.ChangePasswords,
             mandate => _accounts.ChangePasswordAsync(mandate, name, role, password, withdrawn, keeps: null, cancel),
             NamedOperation.OnPassword(name, role, withdrawn)
         );

@@ -40,7 +40,8 @@ public sealed class CloudHsmSp800108CounterKdf() : Sp800108Mechanism(Ckm.Cloudhs
 
     private static DerivationPart[] InFixedOrder(DerivationPart[] given)
     {
-        if (given.Any(part => !Order.Contains(part.Kind)) || given.Count(part => part.Kind == Label) > 1 || given.Count(part => part.Kind == Context) > 1)
+        bool hasRepeats = given.Count(part => part.Kind == Label) > 1 || given.Count(part => part.Kind == Context) > 1;
+        if (hasRepeats || given.Any(part => !Order.Contains(part.Kind)))
         {
             return []; // CheckCall refuses an empty list
         }

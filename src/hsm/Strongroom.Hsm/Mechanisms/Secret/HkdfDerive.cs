@@ -35,6 +35,7 @@ public sealed class HkdfDerive(ulong number, string name, bool derivesData = fal
             return MechanismRefusals.HkdfSteps;
         }
 
+        // Mgf carries the salt type.
         bool hasSaltKey = call.Mgf is Ckf.HkdfSaltKey && call.OtherKey is SecretKey { Type: KeyType.GenericSecret or KeyType.Hkdf };
         return hasSaltKey || call.Mgf is Ckf.HkdfSaltNull or Ckf.HkdfSaltData ? Outcome.Ok : MechanismRefusals.HkdfSalt;
     }
@@ -49,7 +50,8 @@ public sealed class HkdfDerive(ulong number, string name, bool derivesData = fal
     {
         var hash = HashMechanisms.FromMechanism(call.Hash)!;
         var steps = StepsOf(call);
-        if (length > (steps == HkdfSteps.Extract ? hash.Size : 255 * hash.Size)) // RFC 5869 2.3
+        var maxLength = steps == HkdfSteps.Extract ? hash.Size : 255 * hash.Size; // RFC 5869 2.3
+        if (length > maxLength)
         {
             return KeyRefusals.LengthInvalid.On(AttributeType.ValueLen);
         }

@@ -67,7 +67,8 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
 
         // If a number were too large for its field, two derivations would have the same input, and one derived key would be the beginning
         // of the other.
-        if (Array.Exists(parts, part => !Fits(part, part.Kind == DerivedLength ? BitsOf(part, length, blocks * blockSize) : (ulong)blocks)))
+        ulong LengthBits(DerivationPart part) => BitsOf(part, length, blocks * blockSize);
+        if (Array.Exists(parts, part => !Fits(part, part.Kind == DerivedLength ? LengthBits(part) : (ulong)blocks)))
         {
             return MechanismRefusals.Sp800108Overflow;
         }
@@ -85,7 +86,7 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
                     {
                         ByteArray => part.Value!.Value.Span,
                         IterationVariable when FeedsBack => previousBlock,
-                        DerivedLength => Encode(number, part, BitsOf(part, length, blocks * blockSize)),
+                        DerivedLength => Encode(number, part, LengthBits(part)),
                         _ => Encode(number, part, (ulong)block + 1),
                     }
                 );
