@@ -83,8 +83,9 @@ internal sealed class KmsAvailability : IDisposable
         var serving = _serving.Task;
         if (!serving.IsCompleted)
         {
-            // Once a call has waited in vain, later ones fail sooner if clients can try another server.
             Wake();
+
+            // Once a call has waited in vain, later ones fail sooner if clients can try another server.
             var isKnownOutage = _awaitedInVain == serving && Records?.Local.Home == RecordHome.SharedKms && !IsStarting;
             await Task.WhenAny(serving, Task.Delay(isKnownOutage ? BriefWait : CallsWait, cancel));
             var hasTimedOut = !serving.IsCompleted && !cancel.IsCancellationRequested;

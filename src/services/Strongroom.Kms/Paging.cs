@@ -56,6 +56,7 @@ internal static class Paging
             );
     }
 
+    // Returns the name after which the page begins. The first page begins after the empty name.
     private static string After(AwsCall call) =>
         call.Input.OptionalText("Marker") is { } marker
             ? PageToken.Read(call, marker) ?? throw new AwsException("InvalidMarkerException", "Could not deserialize marker")

@@ -109,6 +109,8 @@ internal sealed class EndpointService(
         var clusters = new ForwardedClusterApi(control, FindOutage);
         var readers = new ReaderRelay(control, time);
         IAwsApi[] all = [clusters, .. apis];
+
+        // Development mode has its own web server, which needs only a handler.
         using var handler = Development?.Serve(unknown => new(identities, all, loggers, time, calls, ReadOrigins, unknown, Calls, Issuers, readers));
         await using var server = handler is not null
             ? null

@@ -112,7 +112,7 @@ internal sealed class NetworkServers : IDisposable
     public async Task RunAsync(CancellationToken stop)
     {
         // Open the sockets before the servers read any file. A command that changes a file and finds no listener then knows that the change will be read.
-        // Servers that have only the last socket are of an earlier release.
+        // The servers' socket opens last, because commands take servers with only that socket for an earlier release.
         using var changes = new UnixSocketServer(_layout.RecordsSocket, backlog: MaxChanges);
         using var maintenance = new UnixSocketServer(_layout.KmsSocket, backlog: MaxChanges);
         using var socket = new SupervisorSocket(_layout.ServersSocket, AnswerAsync, _log);

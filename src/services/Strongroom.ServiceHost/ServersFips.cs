@@ -65,7 +65,8 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
                 return;
             }
 
-            poll = poll with { Interval = 5 * Interval }; // `doctor` reports the fault.
+            // The new module is faulty, which `doctor` reports. Keep running, and check less often.
+            poll = poll with { Interval = 5 * Interval };
         }
     }
 
@@ -85,17 +86,17 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
         try
         {
             var deployment = DeploymentFile.Read(layout);
-            var ofKms = new KmsFiles(layout).Read()?.Cluster;
-            var cluster = deployment.Clusters.FirstOrDefault(entry => ofKms is null || entry.Cluster == ofKms);
+            var kmsCluster = new KmsFiles(layout).Read()?.Cluster;
+            var cluster = deployment.Clusters.FirstOrDefault(item => kmsCluster is null || item.Cluster == kmsCluster);
             HsmId[] hsms = [.. deployment.Hsms.Where(hsm => hsm.Cluster == cluster?.Cluster).Select(hsm => hsm.Id)];
-            var isKmsWithoutFips = ofKms is not null && cluster?.Mode == "NON_FIPS";
+            var isKmsWithoutFips = kmsCluster is not null && cluster?.Mode == "NON_FIPS";
             var modulesOfHsms = hsms.Select(hsm => FipsFiles.Of(layout, hsm));
             var module = isKmsWithoutFips ? null : modulesOfHsms.FirstOrDefault(fips => fips is not null) ?? FipsFiles.OfMachine(layout);
             var choice = new ServersFips(cluster?.Mode == "FIPS" || module is not null, module is null ? null : module with { Certificate = null })
             {
                 Installation = module is { Config.Length: > 0 } ? ReadIfPossible(module.Config) : null,
             };
-            return (choice, ofKms is not null);
+            return (choice, kmsCluster is not null);
         }
         catch (Exception unreadable) when (unreadable is RefusalException or IOException or UnauthorizedAccessException)
         {

@@ -36,7 +36,8 @@ public sealed class CountedRefusals
                 return null;
             }
 
-            return matches || notes["standsFor"] is not null ? ((DateTimeOffset)since, (DateTimeOffset)until) : null;
+            var isMixed = notes["standsFor"] is not null; // It counts several kinds, so it concerns every search.
+            return matches || isMixed ? ((DateTimeOffset)since, (DateTimeOffset)until) : null;
         }
         catch (Exception damaged) when (damaged is JsonException or InvalidOperationException or FormatException or ArgumentException)
         {

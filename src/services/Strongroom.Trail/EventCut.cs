@@ -38,6 +38,8 @@ internal static class EventCut
     public static bool ApplyToChange(JsonObject logged, int maxBytes)
     {
         var parameters = logged["requestParameters"] as JsonObject ?? [];
+
+        // Take the policies out, cut the rest, and put them back.
         var rights = parameters.Where(parameter => PolicyNames.Contains(parameter.Key) && $"{parameter.Value}".Length <= MaxRights).ToList();
         rights.ForEach(parameter => parameters.Remove(parameter.Key));
         var isLong = logged.ToJsonString().Length > maxBytes;

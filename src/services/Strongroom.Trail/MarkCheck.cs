@@ -22,7 +22,8 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
             var number = index + 1;
             var mark = signed.Mark;
             var previousHead = Newest?.Signature!.Head;
-            if (_unsigned is not null || mark.Part != part.Name || mark.Log != (Newest?.Mark.Log ?? mark.Log))
+            var expectedLog = Newest?.Mark.Log ?? mark.Log;
+            if (_unsigned is not null || mark.Part != part.Name || mark.Log != expectedLog)
             {
                 throw new InvalidDataException($"{part.Marks}, mark {number}: it does not belong here, or the signature before it is missing");
             }
@@ -41,8 +42,9 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
                 throw new InvalidDataException($"{part.Marks}, mark {number}: it is not the one that was signed");
             }
 
-            // The chain goes back only if admins have accepted an older copy of the cluster's store. It skips marks only if the disk went back, and
-            // another copy has them. No later signature covers the marks before that.
+            // The chain may go back, after admins have accepted an older copy of the cluster's store. It may skip marks
+            // if the disk went back and an earlier branch has them. Later signatures don't cover the marks before
+            // such a break, so both sides are verified here.
             if (previousHead is not null && previous != previousHead.Chain)
             {
                 if (head.Sequence > previousHead.Sequence && !trust.EarlierEnds.Contains(previous))
@@ -70,11 +72,12 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
     {
         if (trust.Anchor is { } anchor && !_hasAnchor && !trust.EarlierEnds.Contains(anchor.Chain))
         {
-            throw new InvalidDataException(
-                Newest?.Signature!.Head.Sequence >= anchor.Sequence
-                    ? $"{folder} was rewritten: its marks are not those that the cluster knows"
-                    : $"{folder} was shortened: the cluster knows {anchor.Sequence} marks, and it has {Newest?.Signature!.Head.Sequence ?? 0}"
-            );
+            var sequence = Newest?.Signature!.Head.Sequence;
+            var cause =
+                sequence >= anchor.Sequence
+                    ? "was rewritten: its marks are not those that the cluster knows"
+                    : $"was shortened: the cluster knows {anchor.Sequence} marks, and it has {sequence ?? 0}";
+            throw new InvalidDataException($"{folder} {cause}");
         }
     }
 

@@ -97,7 +97,8 @@ public static class MarkFile
                 }
                 else
                 {
-                    marks.Add(new(JsonSerializer.Deserialize(line.Span, TrailJson.Default.TrailMark) ?? throw new JsonException("It is empty."), null));
+                    var mark = JsonSerializer.Deserialize(line.Span, TrailJson.Default.TrailMark);
+                    marks.Add(new(mark ?? throw new JsonException("It is empty."), Signature: null));
                 }
             }
         }

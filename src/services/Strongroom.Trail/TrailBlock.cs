@@ -40,6 +40,8 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
             }
 
             (terms, previousTerms) = (previousTerms, terms);
+
+            // Parse each second only once. An invalid time makes the block cover all times.
             if (time.Length >= LengthToSeconds && !time[..LengthToSeconds].SequenceEqual(previousSecond))
             {
                 previousSecond = time[..LengthToSeconds].ToArray();

@@ -27,7 +27,7 @@ public sealed class TrailClosure(TrailLog log, TrailMarker marker, Func<string, 
         return fromSigned.Select(BoundaryOf).ToArray() is [Closed] or [Closed, Reopened];
     }
 
-    /// <summary>Takes a step to close or reopen the log, and signs it. Replaces the marker while closed.</summary>
+    /// <summary>Takes a signed step to close or reopen the log. While it is closed, run this, not the marker.</summary>
     public async Task RunAsync(bool closes, CancellationToken cancel)
     {
         if (closes && !log.IsClosed)
@@ -37,7 +37,8 @@ public sealed class TrailClosure(TrailLog log, TrailMarker marker, Func<string, 
         }
 
         var wanted = closes ? Closed : Reopened;
-        if (log.Boundary != wanted && (closes || log.Boundary is not null))
+        var needsEvent = closes ? log.Boundary != Closed : log.Boundary is not (null or Reopened);
+        if (needsEvent)
         {
             log.TryAppendBoundary(wanted, eventOf(wanted));
         }
@@ -56,7 +57,12 @@ public sealed class TrailClosure(TrailLog log, TrailMarker marker, Func<string, 
         {
             var logged = JsonNode.Parse(line) as JsonObject;
             var name = $"{logged?["eventName"]}";
-            return name is Closed or Reopened && $"{logged!["eventSource"]} {logged["eventType"]}" == "strongroom AwsServiceEvent" ? name : null;
+            if (name is not (Closed or Reopened))
+            {
+                return null;
+            }
+
+            return $"{logged!["eventSource"]} {logged["eventType"]}" == "strongroom AwsServiceEvent" ? name : null;
         }
         catch (Exception damaged) when (damaged is JsonException or ArgumentException)
         {

@@ -12,13 +12,17 @@ public static class TrailExcerpt
     {
         Directory.CreateDirectory(folder);
 
-        // A call around midnight can be in the next day's part.
-        foreach (var copies in log.Parts.Where(part => !(part.Local.EndOfDay < since) && part.Local.EndOfDay.AddDays(-2) < until))
+        bool EndsBefore(TrailPart part) => part.EndOfDay < since;
+
+        // The day after the period is included, because a call around midnight can be in the next day's part.
+        bool BeginsAfter(TrailPart part) => part.EndOfDay.AddDays(-2) >= until;
+        foreach (var copies in log.Parts.Where(part => !EndsBefore(part.Local) && !BeginsAfter(part.Local)))
         {
             // The mark is read first, because its lines were written before it.
             var signed = copies.LastSigned;
             var copy = copies.Local with { Folder = folder, Form = PartForm.Changes };
-            if (copies.Read(part => WriteChanges(part, copy.File), needsOnlyChanges: true) && signed?.Signature is { } signature)
+            var isCopied = copies.Read(part => WriteChanges(part, copy.File), needsOnlyChanges: true);
+            if (isCopied && signed?.Signature is { } signature)
             {
                 File.WriteAllText(copy.Marks, $"{signed.Mark.Text}\n{signature.Text}\n", new UTF8Encoding(false));
                 CopyCertificates(Path.Combine(log.Folder, $"{signature.Hsm}.crt"), Path.Combine(folder, $"{signature.Hsm}.crt"));

@@ -64,10 +64,11 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
 
         if (log.HasHoleBefore(at))
         {
-            // The verification checks only the last signature of a part, so no other time may show that calls have expired.
-            var first = next.First?.Signature?.Head.Time;
+            // Only a part's last signature is verified. So an earlier one must not make the gap look expired.
+            var firstSigned = next.First?.Signature?.Head.Time;
             DateTimeOffset? since = at == 0 ? null : StartOf(_parts[at - 1]);
-            return GapOf(GapCause.Deleted, since, until: first >= expiredBefore ? first.Value : EndOf(next));
+            var until = firstSigned >= expiredBefore ? firstSigned.Value : EndOf(next);
+            return GapOf(GapCause.Deleted, since, until);
         }
 
         return at == 0 && next.Read(FindLateStart) is { } oldest ? GapOf(GapCause.Deleted, null, oldest) : null;

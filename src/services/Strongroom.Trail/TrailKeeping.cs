@@ -129,7 +129,9 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
         }
 
         var stored = ListStored().ToHashSet();
-        foreach (var part in Closed().Where(part => part.Form == PartForm.Compressed).OrderByDescending(part => stored.Contains(part.Name)))
+        var compressed = Closed().Where(part => part.Form == PartForm.Compressed);
+        var storedFirst = compressed.OrderByDescending(part => stored.Contains(part.Name));
+        foreach (var part in storedFirst)
         {
             if (size <= maxBytes || !IsTooLarge(size))
             {

@@ -76,7 +76,7 @@ public static class TrailLines
                 var previousEnd = buffer.AsSpan(0, end).LastIndexOf((byte)'\n');
                 if (previousEnd < 0 && position > 0)
                 {
-                    break;
+                    break; // The line may begin in the data before this buffer.
                 }
 
                 yield return buffer.AsMemory(previousEnd + 1, end - previousEnd - 1);

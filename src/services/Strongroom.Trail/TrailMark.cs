@@ -37,10 +37,18 @@ public sealed record MarkSignature(AuditDigest Previous, string Hsm, AuditHead H
             ["head"] = JsonNode.Parse(Head.ToJson()),
         }.ToJsonString();
 
-    public static MarkSignature Parse(ReadOnlySpan<byte> line) =>
-        JsonNode.Parse(line) is JsonObject read && (string?)read["by"] is { } hsm && hsm.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-')
-            ? new(AuditDigest.From(Convert.FromHexString($"{read["previous"]}")), hsm, AuditHead.FromJson(read["head"]?.ToJsonString() ?? ""))
-            : throw new JsonException("It is not a signature.");
+    public static MarkSignature Parse(ReadOnlySpan<byte> line)
+    {
+        var read = JsonNode.Parse(line) as JsonObject;
+        var hsm = (string?)read?["by"];
+        if (hsm is null || !hsm.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-'))
+        {
+            throw new JsonException("It is not a signature.");
+        }
+
+        var previous = AuditDigest.From(Convert.FromHexString($"{read!["previous"]}"));
+        return new(previous, hsm, AuditHead.FromJson(read["head"]?.ToJsonString() ?? ""));
+    }
 }
 
 [JsonSourceGenerationOptions(

@@ -38,9 +38,11 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
         }
 
         LogCounted(isLast);
+
+        // Each round handles one part. The loop ends at the newest part, or when no HSM signs.
         while (_part is not null || Resume())
         {
-            // A part gets no more lines when the next one exists, so this is asked before it is read.
+            // Look for the next part before reading this one: once the next exists, this one gets no more lines.
             var next = Successor(_part!);
             if (!await SignAsync(cancel))
             {
@@ -82,6 +84,7 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     private TrailPart? Successor(TrailPart part) =>
         log.IsWriting(part) ? null : Array.Find(TrailPart.In(log.Folder), other => (other.Day, other.Number).CompareTo((part.Day, part.Number)) > 0);
 
+    // Continues at the newest mark, or else begins at the first part. Returns false if the log has no parts.
     private bool Resume()
     {
         var parts = TrailPart.In(log.Folder);

@@ -39,15 +39,14 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
     public string Index => Path.ChangeExtension(File, ".index");
 
     /// <summary>Returns a folder's parts, oldest first, each in its latest form with lines, or else as Gone.</summary>
-    public static TrailPart[] In(string folder) =>
-        [
-            .. (Directory.Exists(folder) ? Directory.EnumerateFiles(folder) : [])
-                .Select(Parse)
-                .OfType<TrailPart>()
-                .GroupBy(part => (part.Day, part.Number))
-                .OrderBy(forms => forms.Key)
-                .Select(forms => forms.MaxBy(part => part.Form == PartForm.Gone ? -1 : (int)part.Form)!),
-        ];
+    public static TrailPart[] In(string folder)
+    {
+        var files = Directory.Exists(folder) ? Directory.EnumerateFiles(folder) : [];
+        var formsOfParts = files.Select(Parse).OfType<TrailPart>().GroupBy(part => (part.Day, part.Number));
+        return [.. formsOfParts.OrderBy(forms => forms.Key).Select(forms => forms.MaxBy(Rank)!)];
+
+        static int Rank(TrailPart part) => part.Form == PartForm.Gone ? -1 : (int)part.Form;
+    }
 
     /// <returns>Null if the file is not a form of a part.</returns>
     public static TrailPart? Parse(string path) =>

@@ -46,11 +46,13 @@ public sealed class TrailSource(string folder, ITrailArchive? archive = null)
         var before = Parts[at - 1];
         var days = next.Local.Day.DayNumber - before.Local.Day.DayNumber;
         var skipsNumbers = next.Local.Number != (days == 0 ? before.Local.Number + 1 : 1);
-        if (!skipsNumbers && (days == 0 || (days == 1 && !MayEndEarly(before))))
+        var followsDirectly = !skipsNumbers && (days == 0 || (days == 1 && !MayEndEarly(before)));
+        if (followsDirectly)
         {
             return false;
         }
 
+        // The parts' names don't prove a hole, so the signatures' sequence numbers decide.
         if (before.Last?.Signature is not { } end || next.First?.Signature is not { } start)
         {
             return skipsNumbers;

@@ -28,6 +28,7 @@ public static class TrailTerms
             terms.Add(Change);
         }
 
+        // Visit each member whose value is a text. `name` is all that precedes it, so only its end is compared.
         for (var at = line.IndexOf("\":\""u8); at >= 0; at = line.IndexOf("\":\""u8))
         {
             var name = line[..at];

@@ -84,7 +84,8 @@ public sealed class TrailVerifier
         }
     }
 
-    // Returns the index after the last excusable hole: the repository is away, or the retention has ended. Else null.
+    // Returns the index of the part after the last hole that is not a fault, or null if there is no such hole.
+    // A hole is not a fault while the repository is away, or if the retention of its parts has ended.
     private static int? FindStart(TrailSource log, TrailTrust trust)
     {
         for (var at = log.Parts.Length - 1; at >= 0; at--)
@@ -167,6 +168,7 @@ public sealed class TrailVerifier
         }
 
         var (part, content) = ChooseForm(copies).Use(form => (form, form.Open()));
+        var lacksLines = part.Form is PartForm.Changes or PartForm.Gone;
         using (content)
         {
             var isExpired = signed?.Time < _trust.ExpiredBefore;
@@ -177,7 +179,7 @@ public sealed class TrailVerifier
                 throw new InvalidDataException($"{deleted} {Path.Combine(part.Folder, part.Name)} were deleted before their retention had ended");
             }
 
-            if (part.Form > PartForm.Compressed && ((isLast && !isExpired) || signed is null))
+            if (lacksLines && ((isLast && !isExpired) || signed is null))
             {
                 throw new InvalidDataException($"{part.File}: its signature or the part after it is missing");
             }
@@ -192,7 +194,8 @@ public sealed class TrailVerifier
             }
         }
 
-        if (part.Form > PartForm.Compressed)
+        // Without all lines, the chain continues from the last mark.
+        if (lacksLines)
         {
             _verdict = part.Form == PartForm.Changes ? _verdict with { UsesDeletedUntil = signed!.Time } : _verdict;
             _chain.Continue(Encoding.ASCII.GetBytes(marks[^1].Mark.Chain));
@@ -212,6 +215,7 @@ public sealed class TrailVerifier
             lineNumber++;
             if (!TrailLines.IsEvent(line.Span))
             {
+                // This line gives the chain's value: at the start of a part, or before each change of a thinned part.
                 var value = TrailLines.ValueOf(line.Span);
                 var continuesChain = lineNumber == 1 && (!_isChained || _chain.Is(value));
                 if (value.IsEmpty || (hasAllLines && !continuesChain))
@@ -235,6 +239,7 @@ public sealed class TrailVerifier
                 changes = TrailLines.IsChange(line.Span) ? TrailMark.AddChange(changes, line.Span) : changes;
             }
 
+            // Check the marks that end at this line.
             for (; hasAllLines && nextMark < marks.Count && marks[nextMark].Mark.Calls == calls; nextMark++)
             {
                 if (marks[nextMark].Mark.Chain != _chain.Last || marks[nextMark].Mark.Changes != changes)

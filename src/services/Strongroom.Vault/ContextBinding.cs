@@ -25,6 +25,8 @@ internal sealed record ContextBinding(JsonObject? Current, JsonObject? Earlier)
         if (item.Base64(Context) is { } context)
         {
             var entries = ParseEntries(context);
+
+            // A context is used as opaque bytes if it has no entries, or if their names collide with our own.
             if (entries is null || entries.ContainsKey(Context) || entries.ContainsKey(AssociatedData))
             {
                 current[Context] = Convert.ToBase64String(context);
@@ -35,6 +37,8 @@ internal sealed record ContextBinding(JsonObject? Current, JsonObject? Earlier)
                 // Ceph's object gateway sends S3's encryption context in this form, and policies may refer to its names.
                 current = ToJsonObject(entries);
                 earlier = ToJsonObject(entries);
+
+                // Another spelling of the same entries must give another encryption context.
                 if (!JsonText.Bytes(current).AsSpan().SequenceEqual(context))
                 {
                     current[Context] = "sha256:" + Convert.ToHexStringLower(SHA256.HashData(context));

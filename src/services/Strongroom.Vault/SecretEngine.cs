@@ -67,10 +67,17 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
         }
     }
 
-    // A wrong data key would destroy a database. So among several, a token gets only the one of its own machine, at whichever server it asks.
-    private VaultSecret Find(RecordSet all, string path) =>
-        all.All(VaultSecret.Kind).FirstOrDefault(secret => secret.FirstPath == path && secret.Machine == token.Machine && token.Created < secret.Separated)
-        ?? VaultSecret.At(all, path) switch
+    private VaultSecret Find(RecordSet all, string path)
+    {
+        // A token that is older than the move of its machine's secret still reads it at the first path.
+        var fromPath = all.All(VaultSecret.Kind).Where(secret => secret.FirstPath == path);
+        var moved = fromPath.FirstOrDefault(own => own.Machine == token.Machine && token.Created < own.Separated);
+        return moved ?? ChooseAt(all, path);
+    }
+
+    // A wrong data key would destroy a database. So among several, each server gives a token only its own machine's.
+    private VaultSecret ChooseAt(RecordSet all, string path) =>
+        VaultSecret.At(all, path) switch
         {
             [] => throw VaultRefusal.NotFound,
             var found when !VaultSecret.AreDifferent(found) => found[0],

@@ -66,11 +66,13 @@ internal sealed class TransitEngine(TransitKeys keys)
     {
         TransitRequest.DataKey.Check(request);
         var bits = request.Number("bits") ?? 256;
-        var input = new JsonObject
+        if (bits is not (128 or 256 or 512))
         {
-            ["NumberOfBytes"] = bits is 128 or 256 or 512 ? bits / 8 : throw Parameters.Invalid("invalid bit length"),
-            ["EncryptionContext"] = ContextBinding.Of(request).Current,
-        };
+            throw Parameters.Invalid("invalid bit length");
+        }
+
+        var context = ContextBinding.Of(request).Current;
+        var input = new JsonObject { ["NumberOfBytes"] = bits / 8, ["EncryptionContext"] = context };
         var kmsAnswer = await keys.UseAsync(key, reveal ? "GenerateDataKey" : "GenerateDataKeyWithoutPlaintext", input, request);
         var answer = ToCiphertextAnswer(kmsAnswer, value: null, request);
         if (reveal)

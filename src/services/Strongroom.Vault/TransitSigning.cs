@@ -32,7 +32,8 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
         var signing = new TransitSigning(keys, key, new SigningScheme(type, hash, request), new SignatureFormat(type, request));
         var answer = await Batch.AnswerAsync(request, TransitRequest.Signing, item =>
         {
-            if (item != request && Array.Find(Options, item.Asks) is { } misplaced)
+            var isInBatch = item != request;
+            if (isInBatch && Array.Find(Options, item.Asks) is { } misplaced)
             {
                 throw Parameters.Invalid($"{misplaced} has no effect in an item: put it beside batch_input");
             }
@@ -55,7 +56,7 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
     }
 
     private JsonObject InputOf(JsonObject item) =>
-        scheme.InputOf(item["input"] is null ? throw Parameters.Invalid("missing input") : item.Base64("input") ?? []);
+        item["input"] is null ? throw Parameters.Invalid("missing input") : scheme.InputOf(item.Base64("input") ?? []);
 
     private async Task<JsonObject> SignAsync(JsonObject item)
     {

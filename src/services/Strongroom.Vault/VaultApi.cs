@@ -105,7 +105,12 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         var secrets = new SecretEngine(records, token, Ask);
         if (!isReading)
         {
-            var changed = route is ["v1", "transit", .. var path] ? await transit.ChangeAsync(path, await body.ReadAsync()) : throw VaultRefusal.NotFound;
+            if (route is not ["v1", "transit", .. var path])
+            {
+                throw VaultRefusal.NotFound;
+            }
+
+            var changed = await transit.ChangeAsync(path, await body.ReadAsync());
             return changed.Data is null ? changed : changed with { Data = Wrap(changed.Data, changed.Warning) };
         }
 

@@ -53,7 +53,7 @@ internal sealed class KeyTokenRenewal(
 
         await rotation.DoDueAsync(cancel);
 
-        // From now on, no older material is written. After this reading, the state includes all material that was written before.
+        // Refuse material of older epochs from now on. Then read all material that was written until now.
         records.OldestEpoch = epoch;
         await records.LookAsync();
         var oldest = await ReportAsync(epoch, cancel);
@@ -137,7 +137,7 @@ internal sealed class KeyTokenRenewal(
         }
     }
 
-    // Has the HSMs seal the tokens in the newest epoch. They return a current token as it is, and a refused one empty.
+    // Asks the HSMs to seal the tokens in the newest epoch, and stores the results. A refused token comes back empty.
     private async Task RenewAsync(List<KeyRecord> keys, List<Refused> refused, CancellationToken cancel)
     {
         var withTokens = keys.SelectMany(key => key.Materials, (key, material) => (Key: key, Material: material)).Where(entry => entry.Material.IsThere);
@@ -149,7 +149,7 @@ internal sealed class KeyTokenRenewal(
             {
                 if (token.Token.Span.SequenceEqual(material.Token))
                 {
-                    continue;
+                    continue; // It was already in the newest epoch.
                 }
 
                 if (!token.Token.IsEmpty)

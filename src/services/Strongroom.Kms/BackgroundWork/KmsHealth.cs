@@ -40,7 +40,7 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
             return store.State == KeyStoreRecord.Failed ? $"it could not be connected: {store.Error}" : null;
         }
 
-        for (var tries = 1; ; tries++)
+        for (var tries = 1; ; tries++) // Repeats only after a proxy's refusal.
         {
             try
             {

@@ -172,8 +172,8 @@ internal sealed class KmsWork(
         log.KeyDeleted(key.Arn);
     }
 
-    // The key is deleted last. If this process stops before that, the next process finds the key and continues. A multi-Region key can
-    // return to this region. Then it must not find its old grants.
+    // The grants are deleted first, because a multi-Region key can return to this region, and must not find them then.
+    // If this process stops in between, the next one still finds the key and continues.
     private async Task<bool> DeleteAsync(KeyRecord key, CancellationToken cancel)
     {
         foreach (var grants in state.GrantsOf(key.Name).ById.Values.Chunk(GrantsPerCommit))
@@ -195,7 +195,7 @@ internal sealed class KmsWork(
         {
             if (set.Key(key.Name) is not { DeletionWait: not null } old || old.Deletion != key.Deletion)
             {
-                return false;
+                return false; // Meanwhile, the key was deleted, or its deletion was cancelled or rescheduled.
             }
 
             set.Delete(old.Name.Path);

@@ -69,7 +69,7 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
         var next = orders.NextKey;
         if (orders.IsDue)
         {
-            await identity.RotateAsync(key => TellAsync(next = key), cancel);
+            await identity.RotateAsync(EnrolAsync, cancel);
         }
 
         if (next.IsEmpty || await identity.AdoptAsync(next, cancel) is not { } instanceKey)
@@ -80,6 +80,12 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
         await fleet.SwitchAsync(setup.Hsms with { InstanceKey = instanceKey }, cancel);
         await TellAsync(next);
         return true;
+
+        Task EnrolAsync(byte[] key)
+        {
+            next = key;
+            return TellAsync(key);
+        }
 
         Task TellAsync(ReadOnlyMemory<byte> key) => fleet.AskAsync<ReplaceKmsIdentityRequest, ReplaceKmsIdentityReply>(new(key), cancel);
     }

@@ -25,13 +25,13 @@ internal sealed record CiphertextName(string Key, string Material)
     public static CiphertextName? Read(ReadOnlySpan<byte> ciphertext)
     {
         var minLength = Size + IvAndTag + (ciphertext is [InHsms, ..] ? Salt : 0);
-        if (ciphertext.Length < minLength || ciphertext[0] is not (InHsms or InCluster or BehindProxy) || ciphertext[1] > 1)
+        if (ciphertext.Length < minLength || ciphertext is not [InHsms or InCluster or BehindProxy, 0 or 1, ..])
         {
             return null;
         }
 
-        var number = new Guid(ciphertext.Slice(IdAt, MaterialAt - IdAt), bigEndian: true);
         var isMultiRegion = ciphertext[1] == 1;
+        var number = new Guid(ciphertext.Slice(IdAt, MaterialAt - IdAt), bigEndian: true);
         var key = isMultiRegion ? $"{MultiRegion}{number:N}" : number.ToString("D");
         return new CiphertextName(key, Convert.ToHexStringLower(ciphertext.Slice(MaterialAt, MaterialSize)));
     }

@@ -17,13 +17,17 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
     /// <summary>Decrypts with each possible material until one fits. Returns that material too.</summary>
     public async Task<(ReadOnlyMemory<byte> Result, Material? Material)> RunAsync(Func<Decryption, Task<ReadOnlyMemory<byte>>> decrypt)
     {
-        for (var attempt = this; ; attempt = attempt with { Material = attempt.Others[0], Others = attempt.Others[1..] })
+        var attempt = this;
+        while (true)
         {
             try
             {
                 return (await decrypt(attempt), attempt.Material);
             }
-            catch (AwsException refused) when (attempt.Others.Length > 0 && refused.Code == KmsErrors.InvalidCiphertext.Code) { }
+            catch (AwsException refused) when (attempt.Others.Length > 0 && refused.Code == KmsErrors.InvalidCiphertext.Code)
+            {
+                attempt = attempt with { Material = attempt.Others[0], Others = attempt.Others[1..] };
+            }
         }
     }
 

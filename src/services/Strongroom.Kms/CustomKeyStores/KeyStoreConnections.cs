@@ -49,7 +49,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
                 return await connection.Store.Value.WaitAsync(cancel);
             }
 
-            Close(store, connection);
+            Close(store, connection); // It is broken, or has old settings. The next round opens a new one.
         }
     }
 
@@ -172,7 +172,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
             return records.State.Store(record.Place)?.Cluster is not { } current || (current with { IsRefused = null }) != settings;
         }
 
-        // If this fails, the connection stays and does not repeat the password. Its next refusal tries this again.
+        // A failed write is ignored: the open connection doesn't resend the password, and its next refusal retries.
         async Task NoteRefusalAsync() => await records.ChangeAsync(MarkRefused, _ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         void MarkRefused(ChangeSet set)

@@ -47,10 +47,10 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
             BeginForEachStore(
                 connecting,
                 KeyStoreRecord.Connecting,
-                store => _asked.TryRemove(store.Place, out _),
-                records.IsShared ? TakeOverAfter : TimeSpan.Zero,
-                records.IsShared ? TakeOverAfter : RetryAfter,
-                (store, isAsked) => ConnectAsync(store, isAsked || !records.IsShared, stop)
+                takeRequest: store => _asked.TryRemove(store.Place, out _),
+                firstDelay: records.IsShared ? TakeOverAfter : TimeSpan.Zero,
+                interval: records.IsShared ? TakeOverAfter : RetryAfter,
+                (store, isAsked) => ConnectAsync(store, isOurs: isAsked || !records.IsShared, stop)
             );
             BeginForEachStore(checking, KeyStoreRecord.Connected, _ => false, TimeSpan.Zero, HealthEvery, (store, _) => CheckAsync(store, stop));
         }
@@ -63,7 +63,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
     private void BeginForEachStore(
         Dictionary<KeyName, (Task Work, long DueAt)> runs,
         string state,
-        Func<KeyStoreRecord, bool> isAsked,
+        Func<KeyStoreRecord, bool> takeRequest,
         TimeSpan firstDelay,
         TimeSpan interval,
         Func<KeyStoreRecord, bool, Task> work
@@ -71,7 +71,8 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
     {
         var now = Environment.TickCount64;
         KeyStoreRecord[] inState = [.. records.State.Stores.Where(store => store.State == state)];
-        foreach (var place in runs.Keys.Except(inState.Select(store => store.Place)).Where(store => runs[store].Work.IsCompleted).ToArray())
+        var inOtherStates = runs.Keys.Except(inState.Select(store => store.Place));
+        foreach (var place in inOtherStates.Where(store => runs[store].Work.IsCompleted).ToArray())
         {
             runs.Remove(place);
         }
@@ -85,7 +86,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
                 continue;
             }
 
-            var asked = isAsked(store);
+            var asked = takeRequest(store);
             if (asked || now >= last.DueAt)
             {
                 runs[store.Place] = (work(store, asked), now + (long)interval.TotalMilliseconds);

@@ -87,7 +87,8 @@ internal sealed class KeyStoreOperations(
             }
 
             // Keys whose waiting period is over are ignored. They may be waiting for a connection that there will never be.
-            if (set.State.Keys.Any(key => key.Record.Store == old.Id && key.Record.Region == old.Region && !KeyDeletion.IsOver(key.Record, passed)))
+            var keys = set.State.Keys.Select(key => key.Record);
+            if (keys.Any(key => key.Store == old.Id && key.Region == old.Region && !KeyDeletion.IsOver(key, passed)))
             {
                 throw new AwsException(
                     "CustomKeyStoreHasCMKsException",

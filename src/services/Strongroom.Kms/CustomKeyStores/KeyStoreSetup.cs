@@ -30,7 +30,8 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
             store = store with { Proxy = await CheckedAsync(call, ReadProxy(call, null), KeyStoreRecord.Disconnected, cancel) };
         }
 
-        return new JsonObject { ["CustomKeyStoreId"] = await records.ChangeUnderLockAsync(LockName, Add, cancel) };
+        var storedId = await records.ChangeUnderLockAsync(LockName, Add, cancel);
+        return new JsonObject { ["CustomKeyStoreId"] = storedId };
 
         string Add(ChangeSet set)
         {
@@ -57,9 +58,10 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         var store = KeyStoreOperations.Require(kmsState, call);
         CheckMembers(call, store.Type, needed: []);
         var changed = store with { Name = call.Input.OptionalText("NewCustomKeyStoreName") ?? store.Name };
-        var needsDisconnection = ClusterInputs.Any(call.Input.ContainsKey);
+        var changesCluster = ClusterInputs.Any(call.Input.ContainsKey);
+        var needsDisconnection = changesCluster;
         RequireState(store, needsDisconnection);
-        if (store.Cluster is { } cluster && needsDisconnection)
+        if (store.Cluster is { } cluster && changesCluster)
         {
             var id = call.Input.OptionalText("CloudHsmClusterId") ?? cluster.Id;
             var lineage = (await FindAsync(id, cancel)).Lineage;
@@ -233,13 +235,14 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
 
     private static void CheckUnique(ProxySettings proxy, ProxySettings[] others)
     {
-        if (Array.Exists(others, other => other.Endpoint == proxy.Endpoint && other.Path == proxy.Path))
+        var atSameEndpoint = Array.FindAll(others, other => other.Endpoint == proxy.Endpoint);
+        if (Array.Exists(atSameEndpoint, other => other.Path == proxy.Path))
         {
             throw new AwsException("XksProxyUriInUseException", $"{proxy.Endpoint}{proxy.Path} belongs to another custom key store.");
         }
 
         // Several key stores can share a public endpoint if their paths differ. But only one key store can use a VPC endpoint service and its DNS name.
-        if (Array.Exists(others, other => other.Endpoint == proxy.Endpoint && (other.VpcService ?? proxy.VpcService) is not null))
+        if (Array.Exists(atSameEndpoint, other => other.VpcService is not null || proxy.VpcService is not null))
         {
             throw new AwsException(
                 "XksProxyUriEndpointInUseException",

@@ -37,7 +37,7 @@ internal static class KmsUserLogin
         try
         {
             await using var client = Client(hsms);
-            var next = settings.NextPassword; // Set if an earlier change was interrupted.
+            var next = settings.NextPassword; // Set by an interrupted change, which may have reached the HSMs.
             if (next is null || !await LogInAsync(client, next, cancel))
             {
                 if (!await LogInAsync(client, settings.Password, cancel))
@@ -105,6 +105,7 @@ internal static class KmsUserLogin
     private static async Task<KeyStoreFailure> ExplainAsync(HsmClient client, string cluster, CancellationToken cancel)
     {
         var users = await client.ListUsersAsync(cancel);
+        // WireUser is a struct, so a missing user has the name null.
         return Array.Find([.. users], user => user.Name == ClusterKeyStore.User && user.Role == (ulong)Role.CryptoUser) switch
         {
             { Name: null } => new KeyStoreFailure("USER_NOT_FOUND", $"{cluster} has no crypto user {ClusterKeyStore.User}"),

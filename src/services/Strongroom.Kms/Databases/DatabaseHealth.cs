@@ -14,7 +14,8 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
     /// <param name="users">Null if the server has no users. Permissions are then not checked.</param>
     public Trouble? FindTroubleOfClients(UserCalls? users)
     {
-        var cause = missing.Cause ?? state.Kmip.Clients.GroupBy(client => client.Place).SelectMany(scope => CausesIn(scope, users)).FirstOrDefault();
+        var scopes = state.Kmip.Clients.GroupBy(client => client.Place);
+        var cause = missing.Cause ?? scopes.SelectMany(scope => CausesIn(scope, users)).FirstOrDefault();
         return cause is null ? null : new Trouble("a KMIP client can't use its objects", cause);
     }
 
@@ -49,8 +50,9 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
 
     private string? CauseOf(SecretKeyUse use, UserCalls? users)
     {
-        KnownKey?[] keys = [.. use.Keys.Select(state.Key).OfType<KnownKey>().DefaultIfEmpty()]; // [null] if missing
-        if (keys.Select(key => FindKeyFault(key, use.Material)).FirstOrDefault(found => found is not null) is { } condition)
+        KnownKey[] keys = [.. use.Keys.Select(state.Key).OfType<KnownKey>()];
+        var faults = keys is [] ? [FindKeyFault(key: null)] : keys.Select(key => FindKeyFault(key, use.Material));
+        if (faults.FirstOrDefault(fault => fault is not null) is { } condition)
         {
             return $"the KMS key {use.KeyId} of {use.Name} is {condition}. Make the key usable again. {use.Advice}";
         }
@@ -62,7 +64,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
         }
 
         string[] readers = [.. state.Deployment.Records.All(VaultToken.Kind).Select(token => token.UserId).Distinct()];
-        bool MayReadSecret(string reader) => keys.Any(key => MayRead(reader, use.Secret, key!, users!));
+        bool MayReadSecret(string reader) => keys.Any(key => MayRead(reader, use.Secret, key, users!));
         if (users is not null && readers is not [] && !readers.Any(MayReadSecret))
         {
             return $"no token may read {use.Name}. Check the tokens' users, their policies, and the policy of the KMS key {use.KeyId}. {use.Advice}";

@@ -31,7 +31,8 @@ internal sealed class NeededKeys(MissingObjects missing)
     private static bool Destroys(KeyRecord before, KeyRecord after)
     {
         var isScheduled = before.DeletionWait is null && after.DeletionWait is not null;
-        var losesMaterial = InUse(before).ExceptBy(InUse(after).Select(material => material.Id), material => material.Id).Any();
+        var remainingIds = InUse(after).Select(material => material.Id);
+        var losesMaterial = InUse(before).Any(material => !remainingIds.Contains(material.Id));
         var isLasting = InUse(before).Any() && before.Materials.All(material => material.IsPending || material is { IsThere: true, ValidTo: null });
         var getsExpiry = isLasting && InUse(after).Any(material => material.ValidTo is not null);
         return isScheduled || losesMaterial || getsExpiry;

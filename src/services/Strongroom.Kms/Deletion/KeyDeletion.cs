@@ -50,6 +50,7 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
             {
                 Decisions = old.Decisions + 1,
                 DeletionWait = days,
+                // A primary key gets its date only when its last replica is deleted.
                 Deletion = old is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? null : time.GetUtcNow().AddDays(days),
             };
     }

@@ -55,7 +55,7 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
             );
             try
             {
-                if (IsEnding(renumbered) == IsEnding(key))
+                if (IsEnding(renumbered) == IsEnding(key)) // Otherwise, somebody has just made a newer decision.
                 {
                     var wait = IsEnding(renumbered) ? renumbered.DeletionWait!.Value : 0; // 0 cancels the deletion.
                     await fleet.SetEndAsync(Guid.NewGuid().ToString(), key.Id, wait, renumbered.Decisions, cancel);

@@ -76,6 +76,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         var retirable = state.RetirableBy(call.Region, principal);
         return Task.FromResult(Paging.Of(call, "Grants", 50, retirable.Next, ShowByName, most: 100));
 
+        // A name has the form KEY/GRANT.
         JsonObject? ShowByName(string name) =>
             name.Split('/') is [var key, var id] && state.GrantsOf(new KeyName(call.Region, key)).ById.TryGetValue(id, out var grant)
                 ? Show(call, grant)
@@ -98,7 +99,9 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         var isRetirer = grant.Retirer is { } retirer && call.Caller.Is(retirer) && (grant.RetirerId is null || call.Caller.Is(grant.RetirerId));
         var isGrantee = call.Caller.Is(grant.Grantee) && GrantRules.IsFor(grant, call.Caller);
         var isNamed = isRetirer || (isGrantee && grant.Operations.Contains("RetireGrant"));
-        if (!isNamed && call.Caller.AccountId != grant.Issuer && grant.Retirer != $"arn:aws:iam::{call.Caller.AccountId}:root")
+        var accountArn = $"arn:aws:iam::{call.Caller.AccountId}:root";
+        var mayAccountRetire = call.Caller.AccountId == grant.Issuer || grant.Retirer == accountArn;
+        if (!isNamed && !mayAccountRetire)
         {
             throw call.Rights.Denied("kms:RetireGrant", arn, "because no resource-based policy allows the kms:RetireGrant action");
         }

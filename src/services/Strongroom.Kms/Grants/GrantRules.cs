@@ -9,12 +9,19 @@ internal static class GrantRules
     /// <summary>Whether a grant allows the caller an operation.</summary>
     /// <param name="context">The encryption context of the data. Null if the operation has none; then constraints have no effect.</param>
     /// <param name="own">The decision of the caller's own policies. A grant to a whole account takes effect only if they allow the operation too.</param>
-    public static bool Allow(KeyGrants grants, AwsCall call, string operation, EncryptionContext? context, Decision own) =>
-        !grants.ById.IsEmpty
-        && (
-            ArnsOf(call.Caller).SelectMany(arn => Of(grants, arn, context)).Any(grant => IsFor(grant, call.Caller) && Covers(grant, operation, context))
-            || (own == Decision.Allowed && Of(grants, $"arn:aws:iam::{call.Caller.AccountId}:root", context).Any(grant => Covers(grant, operation, context)))
-        );
+    public static bool Allow(KeyGrants grants, AwsCall call, string operation, EncryptionContext? context, Decision own)
+    {
+        if (grants.ById.IsEmpty)
+        {
+            return false;
+        }
+
+        var toCaller = ArnsOf(call.Caller).SelectMany(arn => Of(grants, arn, context));
+        return toCaller.Any(grant => IsFor(grant, call.Caller) && Covers(grant, operation, context))
+            || (own == Decision.Allowed && ToAccount().Any(grant => Covers(grant, operation, context)));
+
+        IEnumerable<GrantRecord> ToAccount() => Of(grants, $"arn:aws:iam::{call.Caller.AccountId}:root", context);
+    }
 
     /// <summary>
     /// A caller whose right to create grants comes only from a grant can pass on only what that grant lets it do itself, under
@@ -24,8 +31,8 @@ internal static class GrantRules
     public static void CheckDelegation(KeyGrants grants, KnownKey key, AwsCall call, GrantRecord wanted)
     {
         var account = $"arn:aws:iam::{call.Caller.AccountId}:root";
-        var isCovered = KeyAccess.IsAllowedWithoutGrant(call, "CreateGrant", key) || ArnsOf(call.Caller).Append(account).SelectMany(grants.Of).Any(Delegates);
-        if (!isCovered)
+        var callersGrants = ArnsOf(call.Caller).Append(account).SelectMany(grants.Of);
+        if (!KeyAccess.IsAllowedWithoutGrant(call, "CreateGrant", key) && !callersGrants.Any(Delegates))
         {
             throw call.Rights.Denied(
                 "kms:CreateGrant",

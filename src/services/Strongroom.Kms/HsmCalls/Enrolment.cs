@@ -11,7 +11,7 @@ internal sealed class Enrolment(KeyFleet fleet, bool isShared)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    // A server with records of its own goes on without an answer, so that keys can be disabled while the HSMs are down.
+    // How long a server with its own records waits for the HSMs.
     private static readonly TimeSpan MaxWaitAlone = TimeSpan.FromSeconds(2);
 
     private readonly TaskCompletionSource _withdrawn = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -29,7 +29,10 @@ internal sealed class Enrolment(KeyFleet fleet, bool isShared)
         {
             await AskAsync(deadline.Token);
         }
-        catch (Exception silent) when (!isShared && !cancel.IsCancellationRequested && silent is AwsException or OperationCanceledException) { }
+        catch (Exception silent) when (!isShared && !cancel.IsCancellationRequested && silent is AwsException or OperationCanceledException)
+        {
+            // No HSM has answered. A server with its own records continues, so that keys can still be disabled.
+        }
 
         if (Withdrawn.IsCompleted)
         {

@@ -119,7 +119,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
 
     private DateTimeOffset? ReadValidTo(AwsCall call)
     {
-        var expires = (call.Input.OptionalText("ExpirationModel") ?? "KEY_MATERIAL_EXPIRES") == "KEY_MATERIAL_EXPIRES";
+        var expires = call.Input.OptionalText("ExpirationModel") is null or "KEY_MATERIAL_EXPIRES";
         if (call.Input["ValidTo"]?.GetValue<double>() is not { } seconds)
         {
             return expires ? throw KmsErrors.Invalid("A validTo date must be set if the ExpirationModel is KEY_MATERIAL_EXPIRES") : null;

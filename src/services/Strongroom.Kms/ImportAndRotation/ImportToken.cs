@@ -3,6 +3,7 @@ namespace Strongroom.Kms.ImportAndRotation;
 /// <summary>The token that a client returns with its key material: the algorithm that wraps the material (1 byte), and the HSMs' own token.</summary>
 internal static class ImportToken
 {
+    // A token's first byte is an index of this list. The value 0 is not used.
     private static readonly string[] Algorithms = ["", "RSAES_OAEP_SHA_1", "RSAES_OAEP_SHA_256", "RSA_AES_KEY_WRAP_SHA_1", "RSA_AES_KEY_WRAP_SHA_256"];
 
     public static byte[] Write(string algorithm, ReadOnlyMemory<byte> sealedKey) => [(byte)Array.IndexOf(Algorithms, algorithm), .. sealedKey.Span];

@@ -38,6 +38,7 @@ internal sealed class Rotating(KeyChange changes, KeyFleet fleet, OwnEvents even
                 return old;
             }
 
+            // An imported key rotates to the material that was imported for this purpose.
             var next = generated ?? Array.Find(old.Materials, material => material.IsPending) ?? throw KmsErrors.NothingToRotateTo(old.Arn);
             next = next with { IsPending = false, Rotated = now, IsOnDemand = isOnDemand };
             details = new JsonObject

@@ -23,8 +23,10 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         key = id is null ? key : await WithIdAsync(key, id, cancel);
 
         // This comes after the permission checks, so that callers who can't create keys learn nothing about the key stores.
-        key = KeyPolicies.Apply(call, inStores.Check(call, key));
-        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(await MakeAsync(call, key, isChosenId: id is not null, cancel), state) };
+        key = inStores.Check(call, key);
+        key = KeyPolicies.Apply(call, key);
+        key = await MakeAsync(call, key, isChosenId: id is not null, cancel);
+        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(key, state) };
     }
 
     /// <summary>Creates the key of alias/aws/SERVICE in the caller's account.</summary>

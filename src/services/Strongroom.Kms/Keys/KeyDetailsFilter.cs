@@ -30,7 +30,7 @@ internal sealed class KeyDetailsFilter(KmsState kmsState, string text, string? k
 
     public bool HasState(KeyRecord key) => keyState is null || kmsState.StateOf(key).ToString() == keyState;
 
-    /// <summary>Returns all keys of an account that match, in any order. Returns null if there are too many.</summary>
+    /// <summary>Returns an account's matching keys in any order. Null without a filter, or if too many match.</summary>
     public KnownKey[]? FewMatches(string region, string account)
     {
         if (text.Length == 0 && keyState is null)

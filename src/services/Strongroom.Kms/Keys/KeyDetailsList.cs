@@ -18,7 +18,8 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
-        // People in the console may list their usable keys unless ListKeys is denied. A stolen access key must not.
+        // In the console, listing one's usable keys needs no Allow for ListKeys, but a Deny applies.
+        // Other callers need the Allow, so that a stolen access key can't find the keys that it can use.
         var visible = new VisibleKeyDetails(call, state, access, uses);
         var findsUsableInConsole = visible.OnlyUsable && call.Rights.Origin is { IsConsole: true };
         if (!findsUsableInConsole || call.Rights.Decide("kms:ListKeys", "*") == Decision.Denied)

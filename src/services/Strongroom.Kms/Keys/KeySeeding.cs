@@ -72,7 +72,12 @@ internal sealed class KeySeeding(
             var old = set.Key(key.Name);
             if (isNew)
             {
-                set.Put(set.State.AnyKey(key.Id) is null ? key : throw KeyCreation.Taken(key.Id));
+                if (set.State.AnyKey(key.Id) is not null)
+                {
+                    throw KeyCreation.Taken(key.Id);
+                }
+
+                set.Put(key);
                 continue;
             }
 

@@ -21,8 +21,9 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
 
     public bool Matches(KeyDetailsFilter search, KnownKey key)
     {
-        var hasState = !call.Input.ContainsKey("KeyState") || (search.HasState(key.Record) && May("DescribeKey", key));
-        return hasState && HasText(search, key) && (!OnlyUsable || IsUsable());
+        var filtersByState = call.Input.ContainsKey("KeyState");
+        var passesStateFilter = !filtersByState || (search.HasState(key.Record) && May("DescribeKey", key));
+        return passesStateFilter && HasText(search, key) && (!OnlyUsable || IsUsable());
 
         bool IsUsable() => state.StateOf(key.Record) == KeyState.Enabled && UsesOf(key).Any();
     }
@@ -30,6 +31,7 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
     /// <summary>Returns the first alias, or else key/ID. So keys with an alias are sorted first.</summary>
     public string NameOf(KnownKey key) => (SeesAliases ? state.AliasesOf(key.Record.Name).Min : null) ?? "key/" + key.Record.Id;
 
+    /// <summary>Sorts by a column. A value that the caller may not read is sorted like a missing one.</summary>
     public IEnumerable<KnownKey> Sort(IEnumerable<KnownKey> keys, string column, bool isDescending)
     {
         return column switch
@@ -73,7 +75,7 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
         || (search.IsIn(key.Record.Description) && May("DescribeKey", key))
         || (search.IsInTags(key.Record) && May("ListResourceTags", key));
 
-    // Returns the operations that the caller may use, from any address: its programs may not run beside the browser.
+    // Returns the operations that the caller may use. Its address is ignored, because its programs may run elsewhere.
     private IEnumerable<string> UsesOf(KnownKey key) =>
         UsesByUsage[key.Record.Usage]
             .Where(operation => operation != "GenerateDataKey" || key.Record.Spec == KeyKinds.Symmetric)

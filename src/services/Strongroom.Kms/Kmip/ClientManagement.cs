@@ -36,10 +36,12 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         }
 
         var operation = KmipOperationTexts.CreateClient(wanted, call.Input.Blob("Certificate")!);
-        return Show(call, await rights.RunAsync(operation, () => records.ChangeUnderLockAsync(LockName, Create, cancel), cancel));
+        Task<KmipClient> CommitAsync() => records.ChangeUnderLockAsync(LockName, Create, cancel);
+        return Show(call, await rights.RunAsync(operation, CommitAsync, cancel));
 
         KmipClient Create(ChangeSet set)
         {
+            // Check again, because the key and the scope may have changed meanwhile.
             set.RequireKey(key, KeyNeed.NotEnding);
             access.RequireForKmipScope(call, scope, keyName);
             RequireKeyOf(scope, key.Id);
@@ -80,7 +82,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         }
 
         var operation = KmipOperationTexts.RenewClient(existing, call.Input.Blob("Certificate")!);
-        return Show(call, await rights.RunAsync(operation, () => records.ChangeUnderLockAsync(LockName, Renew, cancel), cancel));
+        Task<KmipClient> CommitAsync() => records.ChangeUnderLockAsync(LockName, Renew, cancel);
+        return Show(call, await rights.RunAsync(operation, CommitAsync, cancel));
 
         // The client may have changed since the checks above.
         KmipClient Renew(ChangeSet set)
@@ -115,7 +118,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 
     public Task<JsonObject> RevokeAsync(AwsCall call, CancellationToken cancel)
     {
-        var fingerprint = call.Input.OptionalText("Fingerprint");
+        var fingerprint = call.Input.OptionalText("Fingerprint"); // Null revokes all certificates.
         return records.ChangeUnderLockAsync(LockName, Revoke, cancel);
 
         JsonObject Revoke(ChangeSet set)

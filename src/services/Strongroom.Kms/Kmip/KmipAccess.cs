@@ -54,10 +54,11 @@ internal static class KmipAccess
                 authorised = authorised with { Target = Require(authorised, request.Operation, id, found) };
 
                 // Even a wrapped sensitive key needs its own permission, because the client may know the wrapping key.
-                if (request.Payload.All(KmipTag.KeyWrappingSpecification) is not [] && authorised.ReadAttributes()[KmipTag.Sensitive]?.Number == 1)
+                var isWrapped = request.Payload.All(KmipTag.KeyWrappingSpecification) is not [];
+                if (isWrapped && authorised.ReadAttributes()[KmipTag.Sensitive]?.Number == 1)
                 {
-                    Action<string, string> require =
-                        authorised.ReadAttributes()[KmipTag.AlwaysSensitive]?.Number == 1 ? call.Rights.RequireByName : call.Rights.Require;
+                    var refusesWildcards = authorised.ReadAttributes()[KmipTag.AlwaysSensitive]?.Number == 1;
+                    Action<string, string> require = refusesWildcards ? call.Rights.RequireByName : call.Rights.Require;
                     require("kmip:GetSensitive", client.Place.ArnOf(id));
                 }
 
@@ -72,7 +73,7 @@ internal static class KmipAccess
     /// <summary>Returns an object, if the caller may use it for an operation.</summary>
     public static KmipObject Require(KmipCall call, Operation operation, string id, KmipObject? stored)
     {
-        stored = stored?.Scope == call.Client.Place ? stored : null;
+        stored = stored?.Scope == call.Client.Place ? stored : null; // Other scopes' objects count as missing.
         if (stored is not null)
         {
             call.Call.IsAbout(stored.Arn);

@@ -27,7 +27,7 @@ internal sealed class KmipApi(RecordStore records, KmipOperations operations, Mi
         };
         var origin = new CallOrigin(peer.Address, IsSecure: true, client?.Region ?? "");
         var call = users.Begin(caller, Operations.EventName(request.Operation), input, origin);
-        Ttlv? payload = null;
+        Ttlv? payload = null; // RunAsync sets this, because the KMS passes on only JSON answers.
         await kms.AnswerAsync(call, (_, _) => RunAsync(), cancel);
         return payload!;
 
@@ -35,6 +35,8 @@ internal sealed class KmipApi(RecordStore records, KmipOperations operations, Mi
         {
             // If Locate missed a key that another server has just stored, the client would create a second one.
             await (records.IsShared ? records.LookAsync() : Task.CompletedTask);
+
+            // The certificate may have been revoked, or given to another client, since the call began.
             var current = index.ClientWith(peer.Fingerprint);
             var sameClient = (current?.Path, current?.UserId) == (client?.Path, client?.UserId) ? current : null;
             payload = await Refusals.GuardAsync(async () =>

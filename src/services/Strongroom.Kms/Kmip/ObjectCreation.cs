@@ -96,6 +96,7 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         await writes.WriteAsync(call, old => Rotate(old!), cancel);
         return [Ttlv.Of(UniqueIdentifier, id)];
 
+        // Inherits again from the newest version of the old key, which may have changed since the plan.
         KmipObject[] Rotate(KmipObject old)
         {
             var attributes = Inherit(AttributeSet.Read(old.Attributes));
@@ -150,8 +151,8 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
     private async Task<List<KmipAttribute[]>> ReadAsync(KmipCall call, KmipTag[] fields, CancellationToken cancel)
     {
         List<KmipAttribute[]> lists = [];
-        var given = call.Payload.Find(fields[0], ItemType.Structure)?.Only(Name, KmipTag.Attribute);
-        foreach (var named in given?.All(Name) ?? [])
+        var ofVersion1 = call.Payload.Find(fields[0], ItemType.Structure)?.Only(Name, KmipTag.Attribute);
+        foreach (var named in ofVersion1?.All(Name) ?? [])
         {
             if (lists.Count >= MaxTemplates)
             {
@@ -167,7 +168,9 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
             lists.Add([.. template.Items.Select(KmipAttribute.Read).Where(attribute => attribute.Value.Tag != Name)]);
         }
 
-        lists.Add(ReadAll([.. given?.All(KmipTag.Attribute) ?? [], .. call.Payload.Find(fields[1], ItemType.Structure)?.Items ?? []]));
+        var attributesOfVersion1 = ofVersion1?.All(KmipTag.Attribute) ?? [];
+        var attributesOfVersion2 = call.Payload.Find(fields[1], ItemType.Structure)?.Items ?? [];
+        lists.Add(ReadAll([.. attributesOfVersion1, .. attributesOfVersion2]));
         return lists;
     }
 }

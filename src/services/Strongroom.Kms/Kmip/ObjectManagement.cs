@@ -124,6 +124,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             operation = KmipOperationTexts.AllowGet(named.Arn, call.Input.Flag("Activate"), call.Input.Flag("KeepNames"));
         }
 
+        // Restore sets these two.
         string[] lost = [];
         var wasCompromised = false;
         var restored = Show(await rights.RunAsync(operation, () => ChangeAsync(call, Restore, cancel), cancel));
@@ -168,6 +169,8 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
     {
         var id = call.Input.Text("ObjectId");
         var scopeName = call.Input.OptionalText("Scope");
+
+        // Within a scope, the id can also be the identifier of an imported object, whose record has another id.
         var recordId = scopeName is null ? id : index.Object(KmipScope.Of(call, scopeName), id)?.Id ?? id;
         var found = byId(recordId);
         var isInCallersScope = found is not null && found.Scope == KmipScope.Of(call, scopeName ?? found.Scope.Name);

@@ -92,7 +92,8 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
 
         if (old?.Key != changed.Key)
         {
-            KeyStates.Require(set.Key(new KeyName(changed.Scope.Region, changed.Key)) ?? throw KmsErrors.NoKey(changed.Key), KeyNeed.NotEnding);
+            var key = set.Key(new KeyName(changed.Scope.Region, changed.Key)) ?? throw KmsErrors.NoKey(changed.Key);
+            KeyStates.Require(key, KeyNeed.NotEnding);
         }
 
         if (old is null && index.CountsIn(changed.Scope).Values.Sum() >= MaxObjectsOfScope)
@@ -110,7 +111,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
                 throw Refusals.Of(Reason.NonUniqueNameAttribute, $"The object {owner.Id} already has the name {name}.");
             }
 
-            missing.RequireNone(changed.Scope);
+            missing.RequireNone(changed.Scope); // An object that is set aside as damaged might have the name.
         }
     }
 }

@@ -79,8 +79,9 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
                 return null;
             }
 
-            var fields = text.Split('\n').Select(line => line.Split('\t')).FirstOrDefault(line => line.Skip(3).Contains(id));
-            return fields is null ? null : new(fields[0], fields[1], fields[2]);
+            var lines = text.Split('\n').Select(line => line.Split('\t'));
+            var fields = lines.FirstOrDefault(line => line.Skip(3).Contains(id));
+            return fields is [var account, var region, var scope, ..] ? new(account, region, scope) : null;
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {

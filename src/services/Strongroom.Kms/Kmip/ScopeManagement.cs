@@ -37,17 +37,22 @@ internal sealed class ScopeManagement(
         await records.LookAsync();
         var key = RequireNewKey(call, scope);
         var after = ReadMarker(call.Input.OptionalText("After"), scope, key);
-        if (after is null && Index.KeysOf(scope).Any(other => other != key.Id))
+        var isFirstCall = after is null;
+        if (isFirstCall && Index.KeysOf(scope).Any(other => other != key.Id))
         {
-            var newId = Guid.NewGuid().ToString();
-            RequireAccess(call, scope, key, "Decrypt", Index.In(scope).Select(stored => (stored.Id, (string?)stored.Key)).Append((newId, null)));
-            RequireAccess(call, scope, key, "GenerateDataKey", [(newId, null)]);
-            RequireAccess(call, scope, key, "GenerateDataKeyPair", [(newId, null)]);
-            await encryption.TryKeyAsync(call, scope, key.Id, newId, cancel);
+            (string Id, string? Key) futureObject = (Guid.NewGuid().ToString(), null);
+            var objects = Index.In(scope).Select(stored => (stored.Id, (string?)stored.Key));
+            RequireAccess(call, scope, key, "Decrypt", objects.Append(futureObject));
+            RequireAccess(call, scope, key, "GenerateDataKey", [futureObject]);
+            RequireAccess(call, scope, key, "GenerateDataKeyPair", [futureObject]);
+            await encryption.TryKeyAsync(call, scope, key.Id, futureObject.Id, cancel);
 
             // The move may need approval, because the old key's policy no longer restricts the clients afterwards.
             await rights.RequireAsync(KmipOperationTexts.MoveScope(scope.Name, key.Arn), cancel);
-            while (await records.ChangeUnderLockAsync(ClientManagement.LockName, set => MoveClients(call, set, scope, key), cancel)) { }
+            while (await records.ChangeUnderLockAsync(ClientManagement.LockName, set => MoveClients(call, set, scope, key), cancel))
+            {
+                // Each commit moves some of the clients.
+            }
         }
 
         KmipObject[] page = [.. Index.In(scope, after).Where(stored => stored.Key != key.Id).Take(ObjectsOfCall)];
@@ -143,9 +148,13 @@ internal sealed class ScopeManagement(
                 || Index.KeysOf(scope).Append(key.Id).Any(id => records.State.Key(new KeyName(scope.Region, id))?.Policy.NeedsValues == true);
             foreach (var (id, currentKey) in hasConditions ? objects : objects.DistinctBy(entry => entry.Key))
             {
-                var denials = Forecast(id, currentKey ?? client.Key);
-                var newDenials = denials is null ? [] : Forecast(id, key.Id)?.Except(denials).ToArray();
-                if (newDenials is not [])
+                if (Forecast(id, currentKey ?? client.Key) is not { } denials)
+                {
+                    continue; // The client can't do this now either.
+                }
+
+                var newDenials = Forecast(id, key.Id)?.Except(denials).ToArray();
+                if (newDenials is null or [_, ..])
                 {
                     var cause = newDenials is null
                         ? $"a policy denies it kms:{operation} with {key.Arn}. Change that policy, or revoke the client"

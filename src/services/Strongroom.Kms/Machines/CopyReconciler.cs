@@ -48,6 +48,7 @@ internal sealed class CopyReconciler(
         {
             case null or DeploymentStage.WentBack or DeploymentStage.Recovered when isAhead:
             case DeploymentStage.Complete when isAhead && isImported && !store.IsShared:
+                // The store is older than this machine's copy, so it gets the copy's records.
                 var ofCopy = machine?.KeepSecrets(local.Committed, stored.Records) ?? local.Committed;
                 var newer = stored.Records.WritesTo(VaultSecret.AssumeRead(ofCopy));
                 if (await _writer.WriteAsync(stored, newer, DeploymentStage.WentBack, local.Revision, cancel))
@@ -57,6 +58,7 @@ internal sealed class CopyReconciler(
 
                 return null;
             case null or DeploymentStage.Importing or DeploymentStage.WentBack:
+                // The store has no complete head yet. Write one, with the identities of release 0.1 if there are any.
                 var shared = stored.Identities is null ? [] : stored.Records.WritesTo(EarlierServers.RecordsOf(stored.Identities));
                 await _writer.WriteAsync(stored, shared, stored.Head?.Stage ?? DeploymentStage.Importing, 0, cancel);
                 return null;
@@ -77,7 +79,7 @@ internal sealed class CopyReconciler(
         }
 
         // Earlier servers don't note that they have served a secret.
-        // This commit would end the stage Recovered, in which a newer copy can still replace the records.
+        // Skip this in the stage Recovered. A commit would end it, and then no newer copy could replace the records.
         var mayMissReads = servers.AnyIsBefore(new(0, 11, 0)) && stored.Head?.Stage == DeploymentStage.Complete;
         var withReads = mayMissReads ? VaultSecret.AssumeRead(stored.Records) : stored.Records;
         if (withReads != stored.Records)
@@ -98,9 +100,9 @@ internal sealed class CopyReconciler(
             return null;
         }
 
-        var logged = UndonePolicies;
+        var alreadyLogged = UndonePolicies;
         withdrawals.RecordRevokedRights(local.Committed, stored.Records);
-        foreach (var holder in UndonePolicies.Except(logged))
+        foreach (var holder in UndonePolicies.Except(alreadyLogged))
         {
             log.PolicyChangeUndone(holder);
         }

@@ -43,7 +43,7 @@ internal sealed class DeploymentWriter(RecordStore store)
         var portions = Portions(writes);
         foreach (var portion in portions)
         {
-            var getsLastHead = portion == portions[^1] || IsUnasked(expected, writes, meanwhile);
+            var getsLastHead = portion == portions[^1] || HasOnlyNotes(expected, writes, meanwhile);
             var head = getsLastHead ? LastHead(expected, writes, meanwhile, copied) : DeploymentHead.New(expected?.Revision ?? 0, meanwhile);
             try
             {
@@ -71,11 +71,14 @@ internal sealed class DeploymentWriter(RecordStore store)
             return DeploymentHead.New(Math.Max(revision, copied), DeploymentStage.Recovered);
         }
 
-        return IsUnasked(before, writes, meanwhile) ? DeploymentHead.New(revision, before!.Stage) : DeploymentHead.New(revision + 1, DeploymentStage.Complete);
+        return HasOnlyNotes(before, writes, meanwhile)
+            ? DeploymentHead.New(revision, before!.Stage)
+            : DeploymentHead.New(revision + 1, DeploymentStage.Complete);
     }
 
-    // Servers' own notes, such as last uses, keep the revision. Else restored records could look as new as a copy.
-    private static bool IsUnasked(DeploymentHead? before, RecordWrite[] writes, DeploymentStage meanwhile) =>
+    // Whether the writes are only the servers' own notes, such as last uses. These don't raise the revision.
+    // Otherwise restored records could look as new as a machine's copy.
+    private static bool HasOnlyNotes(DeploymentHead? before, RecordWrite[] writes, DeploymentStage meanwhile) =>
         meanwhile != DeploymentStage.WentBack
         && before is { Stage: DeploymentStage.Complete or DeploymentStage.Recovered }
         && writes is not []

@@ -37,7 +37,9 @@ internal sealed class EnrolledServers(RecordStore store, DeploymentRecords recor
 
         var servers = await machine.ListServersAsync(cancel); // Null if no HSM answers. Then the last state applies.
         _servers = servers ?? _servers;
-        var isAlone = !machine.HasOtherMachines && (servers is null ? records.TryReadLocal()?.Home == RecordHome.OwnKms : servers.Length <= 1);
+        var isAlone = !machine.HasOtherMachines && (servers is null ? WasAlone() : servers.Length <= 1);
         _home = isAlone ? RecordHome.OwnKms : RecordHome.SharedKms;
+
+        bool WasAlone() => records.TryReadLocal()?.Home == RecordHome.OwnKms;
     }
 }

@@ -14,7 +14,8 @@ internal static class RecordImport
     public static RecordSet Join(RecordSet stored, LocalRecords local, string machine, bool isUnused, DateTimeOffset now)
     {
         var own = local.Committed;
-        var others = Setting.Write(own.WithIdentities(null).WithOnly(SessionKey.Kind, []), Setting.CommonIdentities, null);
+        var withoutIdentitiesAndKeys = own.WithIdentities(null).WithOnly(SessionKey.Kind, []);
+        var others = Setting.Write(withoutIdentitiesAndKeys, Setting.CommonIdentities, null);
         var missingInStore = RecordSet.Empty.WritesTo(others).Where(write => stored.ContentOf(write.Path) is null);
         var joined = JoinShared(stored, own, isUnused).Apply(missingInStore);
         foreach (var list in (string[])[Setting.EndpointNames, Setting.EndpointOrigins])
@@ -26,7 +27,8 @@ internal static class RecordImport
             }
         }
 
-        // The machine's key stays valid until its sessions expire. All machines get the current key, so it is new.
+        // The machine's session key stays valid until its sessions expire. It doesn't become the current key,
+        // because all machines get that one.
         var current = stored.Find(SessionKey.Kind, SessionKey.Current);
         var ownKey = own.Find(SessionKey.Kind, SessionKey.Current);
         var storeHasEndedSessions = current is { EndedOthers: true };
@@ -44,7 +46,7 @@ internal static class RecordImport
     /// <summary>Returns the store's records with the machine's own changes of the identities and of the CA.</summary>
     public static RecordSet JoinShared(RecordSet stored, RecordSet own, bool isUnused)
     {
-        var common = EarlierIdentities.CommonOf(own);
+        var common = EarlierIdentities.CommonOf(own); // The identities that were last shared, or null.
         var identities = (own.Identities(), stored.Identities()) switch
         {
             ({ } ours, { } theirs) => common is null && isUnused ? theirs : IdentityMerge.Join(common, ours, theirs),

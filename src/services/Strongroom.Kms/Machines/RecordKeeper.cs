@@ -36,7 +36,8 @@ internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords record
         catch (Exception failed) when (IsFailure(failed))
         {
             var cause = KmsErrors.CauseOf(failed).TrimEnd('.');
-            if (writes is [] || failed is AwsException { Code: KmsErrors.UnavailableCode })
+            var wroteNothing = writes is [] || failed is AwsException { Code: KmsErrors.UnavailableCode };
+            if (wroteNothing)
             {
                 return new(CommitOutcome.Away, cause);
             }
@@ -54,7 +55,8 @@ internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords record
             var needsExistingKms = needsKms && (sync is not null || !kms.IsAbsent);
             if (needsExistingKms || _isWithdrawn || !records.Local.StandsAlone)
             {
-                await (sync ?? await kms.AwaitSyncAsync(cancel)).FollowAsync(cancel);
+                sync ??= await kms.AwaitSyncAsync(cancel);
+                await sync.FollowAsync(cancel);
             }
         }
         catch (Exception failed) when (IsFailure(failed))

@@ -124,7 +124,7 @@ internal sealed class RecordSync(
 
     private async Task<Synced> UpdateAsync(CancellationToken cancel)
     {
-        while (!IsSynced)
+        while (!IsSynced) // Each round takes one step, and the last step returns the copy.
         {
             cancel.ThrowIfCancellationRequested();
             var stored = store.State.Deployment;

@@ -98,7 +98,8 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         limit.CancelAfter(AnswerWithin);
         try
         {
-            return ((await fleet.Hsms.CallAsync<PermitRightsRequest, PermitRightsReply>(new(operation), limit.Token)).Required, null);
+            var reply = await fleet.Hsms.CallAsync<PermitRightsRequest, PermitRightsReply>(new(operation), limit.Token);
+            return (reply.Required, null);
         }
         catch (HsmRefusedException full) when (operation is not "" && full.Rv == Ckr.DeviceMemory)
         {
@@ -113,7 +114,7 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         {
             // A withdrawn server is stopped while the HSM refuses it. That refusal must not count as the failure of a loop.
             cancel.ThrowIfCancellationRequested();
-            return default; // HSMs of earlier releases refuse too. The setting can't be on while they are members.
+            return (null, null); // HSMs of earlier releases refuse too. The setting can't be on while they are members.
         }
     }
 }

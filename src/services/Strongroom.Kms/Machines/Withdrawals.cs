@@ -73,14 +73,14 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         var rightsBefore = changed
             .SelectMany(write => RightsIn(write.Path, before.ContentOf(write.Path)))
             .Concat(SessionKeysIn(before))
-            .Concat(policiesAfter.Except(policiesBefore)); // Adding a policy revokes its absence.
+            .Concat(policiesAfter.Except(policiesBefore)); // A new policy can deny, so its absence was a right.
         var rightsAfter = changed
             .SelectMany(write => RightsIn(write.Path, write.Content))
             .Concat(SessionKeysIn(after))
             .Concat(policiesBefore.Except(policiesAfter))
             .ToHashSet();
 
-        // These keep their abandoned head in the file, so that the report outlasts a restart.
+        // Unedited policies keep their entries in the file, so that they are still reported after a restart.
         var unedited = FindUneditedPolicies(before, after);
         var reported = unedited.Select(policy => policy.Right).ToHashSet();
         _undonePolicies = [.. unedited.Select(policy => policy.Holder).Distinct()];

@@ -88,7 +88,8 @@ public static class MaintenanceSocket
             }
 
             var onlyActions = request with { CountKeysAfter = null, ChecksPolicies = false, FindKey = null };
-            if (onlyActions != new MaintenanceRequest())
+            var hasActions = onlyActions != new MaintenanceRequest();
+            if (hasActions)
             {
                 kms.Wake();
             }

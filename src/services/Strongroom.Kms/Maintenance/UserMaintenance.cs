@@ -16,13 +16,14 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
     public async Task<UserReport> AnswerAsync(UserRequest request, UserCalls users, CancellationToken cancel)
     {
         await records.LookAsync();
-        var clients = ClientsOf(request.UserId);
+        var clients = ClientsOf(request.UserId); // The report lists the clients from before the revocation.
         while (request.RevokesClients && ClientsOf(request.UserId) is [_, ..] left)
         {
             await records.ChangeUnderLockAsync(ClientManagement.LockName, set => Revoke(set, left.Take(ClientsAtOnce), request.UserId), cancel);
         }
 
-        clients = IsAllowed(ViewerIn(request.Viewer?.Origin.Region, request, users), "kms:ListKmipClients") ? clients : [];
+        var viewer = ViewerIn(request.Viewer?.Origin.Region, request, users);
+        clients = IsAllowed(viewer, "kms:ListKmipClients") ? clients : [];
         if (!request.ListsKeys || users.FindCaller(request.UserId) is not { } caller)
         {
             return new(clients, []);
@@ -63,13 +64,14 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
             foreach (var view in region.Select(key => KeyView.Of(state, state.Now(key))))
             {
                 cancel.ThrowIfCancellationRequested();
-                if (!keysOfClients.Contains(view.Key.Record.Id) && !mayUse(view))
+                var isOfClients = keysOfClients.Contains(view.Key.Record.Id);
+                if (!isOfClients && !mayUse(view))
                 {
                     continue;
                 }
 
                 var permissions = new KeyPermissions(call, access, view);
-                var byClients = keysOfClients.Contains(view.Key.Record.Id) ? permissions.OfKmipClients(state.Kmip) : [];
+                var byClients = isOfClients ? permissions.OfKmipClients(state.Kmip) : [];
                 var userArn = Partitions.Shown(caller.Arn, region.Key);
                 KeyPermission[] granted = [.. permissions.OfUse(caller, isAnySession: false), .. byClients.Where(entry => entry.Principal == userArn)];
                 if (granted is [])

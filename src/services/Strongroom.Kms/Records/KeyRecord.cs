@@ -118,8 +118,9 @@ internal sealed record KeyRecord
     /// <summary>Returns the key without one of its materials. The id of the material remains, so only the same material can be imported again.</summary>
     public KeyRecord Without(string? material)
     {
-        var isReplica = IsMultiRegion && !IsPrimary; // Pending material is removed entirely, except in a replica.
-        var remaining = Materials.Where(other => other.Id != material || !other.IsPending || isReplica);
+        var isReplica = IsMultiRegion && !IsPrimary;
+        bool IsRemovedEntirely(Material other) => other.Id == material && other.IsPending && !isReplica;
+        var remaining = Materials.Where(other => !IsRemovedEntirely(other));
         return this with { Materials = [.. remaining.Select(other => other.Id == material ? other with { Token = [], ValidTo = null } : other)] };
     }
 

@@ -115,7 +115,8 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
         Deployment = changes.Aggregate(Deployment, (deployment, change) => deployment.With(change.Path, change.Prepared));
         using var applying = Kmip.Applying.EnterScope();
 
-        // Grants are added at once, which is faster. After a new scan, a path can have several changes.
+        // Grants are collected and added together, which is faster. After a new scan, a path can have several
+        // changes, so only its last one is kept.
         var grants = new Dictionary<string, GrantRecord>();
         foreach (var change in changes)
         {

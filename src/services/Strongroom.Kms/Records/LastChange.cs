@@ -19,6 +19,7 @@ internal sealed class LastChange
     {
         foreach (var change in changes)
         {
+            // The deployment's head changes with each of its records, even if a record only notes a use.
             var isHeadOfObserved = change.Path == DeploymentHead.Path && changes.Any(IsObserved);
             var isOnlyUse = change.Prepared is LastUse || IsObserved(change) || isHeadOfObserved;
             _clients.Remove(change.Path, out var before);

@@ -150,14 +150,15 @@ internal sealed class RecordOpening(
         }
     }
 
-    // Deletes the damaged records. WentBack makes the machines' newer copies repair the store, or a deleted access key
-    // would work again. Records that have lost a part count as one revision older, so that a copy replaces them.
+    // Deletes the damaged records. The stage WentBack lets the machines repair the store from their newer copies.
+    // Otherwise a deleted access key would work again.
     private static void ContinueWithout(ChangeSet set, IReadOnlyList<string> damaged, bool isOlder)
     {
-        var hasLost = damaged.Any(DeploymentHead.Covers);
-        if (set.Deployment().Head is { } head && (isOlder || hasLost))
+        var hasLostRecords = damaged.Any(DeploymentHead.Covers);
+        if (set.Deployment().Head is { } head && (isOlder || hasLostRecords))
         {
-            set.Put(DeploymentHead.New(Math.Max(0, head.Revision - (hasLost ? 1 : 0)), DeploymentStage.WentBack), []);
+            var revision = hasLostRecords ? head.Revision - 1 : head.Revision; // So a complete copy counts as newer.
+            set.Put(DeploymentHead.New(Math.Max(0, revision), DeploymentStage.WentBack), []);
         }
 
         foreach (var path in damaged)
@@ -170,7 +171,8 @@ internal sealed class RecordOpening(
     // The revision stays, so that a newer copy still counts as newer.
     private static async Task AssumeSecretsReadAsync(SealedStore store, KmsState state, CancellationToken cancel)
     {
-        foreach (var _ in state.Deployment.Records.All(VaultSecret.Kind).Where(secret => secret.IsUnread))
+        var unread = state.Deployment.Records.All(VaultSecret.Kind).Count(secret => secret.IsUnread);
+        for (var commits = 0; commits < unread; commits++)
         {
             await CommitAsync(store, state, AssumeNextRead, cancel);
         }
@@ -222,13 +224,14 @@ internal sealed class RecordOpening(
         IStore store;
         try
         {
-            // The copy must not follow the temporary anchor that replaces an unusable one.
+            // The highest sequence marks the temporary anchor that replaces an unusable one. It must not be copied.
             if (anchorCopy is not null && anchor.Position.Sequence != ulong.MaxValue && OpenCopy(anchorCopy) is { } copy)
             {
                 anchor.KeepCopy(copy);
             }
 
-            // This server may have been down during a rotation. A withdrawn server can forge records under the key from before it.
+            // This server may have missed a rotation. Refuse the earlier key, with which a withdrawn server
+            // can forge records.
             if (anchor.Position.Epoch < reachedEpoch && anchor.Position != older?.Head)
             {
                 anchor.RequireEpoch(reachedEpoch);

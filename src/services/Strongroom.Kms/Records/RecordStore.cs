@@ -73,12 +73,12 @@ internal sealed class RecordStore(ClusterKeys keys, SealedStore store, KmsState 
         }
 
         var epoch = Epoch;
-        var continues = await store.Resealer.ResealBatchAsync(cancel);
+        var hasMoreBatches = await store.Resealer.ResealBatchAsync(cancel);
 
         // Another server may have re-encrypted the last records.
         await store.LookAsync();
         var left = store.Resealer.CountBefore(epoch);
-        return continues || left == 0
+        return hasMoreBatches || left == 0
             ? left
             : throw new StoreException($"{left} records were not re-encrypted. If this lasts, restart the KMS to check them for damage");
     }

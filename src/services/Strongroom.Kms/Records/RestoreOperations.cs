@@ -20,8 +20,9 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
             .Select(record => record!.AsObject())
             .Select(record => (Path: record.Text("Path"), Sealed: record.Blob("Content")!))
             .ToArray();
+        var mayLoseNames = call.Input.Flag("WithoutTakenNames");
         var statement = DamagedRecords.StatementOf(
-            call.Input.Flag("WithoutTakenNames") ? "restore, without names that other objects have taken, the KMS records" : "restore the KMS records",
+            mayLoseNames ? "restore, without names that other objects have taken, the KMS records" : "restore the KMS records",
             string.Join('\n', given.Select(record => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Sealed))}")),
             kmsStore.NeedsShortStatements()
         );
@@ -39,8 +40,8 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         }
 
         var objects = records.OfType<KmipObject>().ToArray();
-        var mayLoseNames = call.Input.Flag("WithoutTakenNames");
-        var warnings = await kmsStore.ChangeUnderLockAsync(objects.FirstOrDefault()?.Scope.Arn ?? "", PutAll, cancel);
+        var lockName = objects.FirstOrDefault()?.Scope.Arn ?? ""; // Without KMIP objects, any lock will do.
+        var warnings = await kmsStore.ChangeUnderLockAsync(lockName, PutAll, cancel);
         answer["Warnings"] = Members.TextArray(warnings.OfType<string>());
         return answer;
 
@@ -156,7 +157,8 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
 
     private static void PutOtherRecords(ChangeSet set, (string Path, byte[] Sealed)[] given, List<object> records)
     {
-        if (given.Select(record => record.Path).FirstOrDefault(path => !MissingObjects.Covers(path) && set.Has(path)) is { } existingPath)
+        var otherPaths = given.Select(record => record.Path).Where(path => !MissingObjects.Covers(path));
+        if (otherPaths.FirstOrDefault(set.Has) is { } existingPath)
         {
             throw new AwsException("AlreadyExistsException", $"The record {existingPath} exists. Only missing records are restored.");
         }

@@ -7,7 +7,8 @@ internal static class TagRules
 
     public static Tag[] Read(JsonObject input)
     {
-        Tag[] tags = [.. (input["Tags"]?.AsArray() ?? []).Select(tag => new Tag(tag!.AsObject().Text("TagKey"), tag.AsObject().Text("TagValue")))];
+        var entries = (input["Tags"]?.AsArray() ?? []).Select(entry => entry!.AsObject());
+        Tag[] tags = [.. entries.Select(entry => new Tag(entry.Text("TagKey"), entry.Text("TagValue")))];
         if (tags.Any(tag => tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)))
         {
             throw KmsErrors.Tag("Tags beginning with aws: are reserved");

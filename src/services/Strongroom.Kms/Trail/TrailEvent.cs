@@ -52,6 +52,8 @@ internal static class TrailEvent
     public static ReadOnlyMemory<byte> Write(AwsCall call, DateTimeOffset time, JsonObject? answer, AwsException? refusal)
     {
         var operation = Operations[call.Operation];
+
+        // The caller's JSON is reused while the caller and the region stay the same.
         if (!ReferenceEquals(_last.Caller, call.Caller) || _last.Region != call.Region)
         {
             LoggedCaller.Write(EventWriter.Begin(), call.Caller, call.Region);
@@ -85,7 +87,8 @@ internal static class TrailEvent
         var newKey = call.Resources.Count == 0 ? answer?["KeyMetadata"] as JsonObject : null;
         IList<string> keys = newKey is null ? call.Resources : [newKey.Text("Arn")];
         WriteRequest(json, call.Input, operation);
-        WriteResponse(json, operation.IsReadOnly || operation.Model is null ? null : answer, operation.Model?.Output, keys);
+        var loggedAnswer = operation.IsReadOnly || operation.Model is null ? null : answer;
+        WriteResponse(json, loggedAnswer, operation.Model?.Output, keys);
         if (keys.Count > 0)
         {
             WriteKeys(json, keys);

@@ -55,7 +55,8 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
             upgraded = await store.ChangeAsync(Announce, cancel);
         }
 
-        WaitsFor = (await machine.ListServersAsync(cancel))?.Except(upgraded).ToArray() switch
+        var servers = await machine.ListServersAsync(cancel); // Null if no HSM answers.
+        WaitsFor = servers?.Except(upgraded).ToArray() switch
         {
             null => "an HSM of this machine, which lists the other servers",
             [] => null,

@@ -183,8 +183,9 @@ internal sealed class ConsoleCalls(
             var needsNoEvent = isCall && (call.Api == "kms" || DelegatedCall.IsReading(call.Operation));
             if (needsNoEvent || call.Kind is DelegatedKind.Check or DelegatedKind.Forecast)
             {
-                // The KMS logs no call that is cancelled, so only the other APIs' searches end when the browser leaves.
-                var answer = await DelegatedCalls.RunAsync(call, api, (caller, current), time.GetUtcNow(), call.Api == "kms" ? CancellationToken.None : cancel);
+                // A KMS call continues when the browser leaves, because the KMS would not log a cancelled call.
+                var callCancel = call.Api == "kms" ? CancellationToken.None : cancel;
+                var answer = await DelegatedCalls.RunAsync(call, api, (caller, current), time.GetUtcNow(), callCancel);
 
                 // People search the activity for the ids that they see, so an id that is not logged is not shown.
                 return call.Api == "kms" ? answer : answer with { Request = "" };

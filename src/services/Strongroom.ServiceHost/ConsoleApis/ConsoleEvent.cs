@@ -74,6 +74,7 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller? caller)
     private static JsonObject ParametersOf(IEnumerable<KeyValuePair<string, JsonNode?>> members, int max) =>
         new(members.Select(member => KeyValuePair.Create(char.ToLowerInvariant(member.Key[0]) + member.Key[1..], Cut(member.Value, max))));
 
+    // Copies a value, and shortens each text to `max` characters. A surrogate pair is never split.
     private static JsonNode? Cut(JsonNode? value, int max) =>
         value switch
         {

@@ -85,8 +85,8 @@ internal static class DeploymentParts
             (_, _, true) => "Degraded",
             _ => "Healthy",
         };
-        var kind = isKnown ? "SQLite" : "";
-        var detail = members.Length > 0 ? $"etcd, {answering} of {members.Length} members answer" : kind;
+        var withoutEtcd = isKnown ? "SQLite" : "";
+        var detail = members.Length > 0 ? $"etcd, {answering} of {members.Length} members answer" : withoutEtcd;
         return Part("store", "Store", state, detail, hsms.Key);
     }
 

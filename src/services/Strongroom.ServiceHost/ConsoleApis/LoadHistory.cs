@@ -49,7 +49,7 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
             rank -= counts[i];
         }
 
-        return rank > 0 ? bounds[^1] : 0;
+        return rank > 0 ? bounds[^1] : 0; // The rank is above the highest bound, or there were no calls.
     }
 
     private async Task AddSampleAsync(CancellationToken stop)

@@ -78,7 +78,7 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
 
     private Owner? ReadOwner() => _files.Read() is { } endpoint ? new(_files.Identities.Read().Record.Accounts[0], endpoint.Region) : null;
 
-    // Returns when the owner has changed.
+    // Returns when the owner has changed. The owner is null while the deployment has no endpoint.
     private async Task WorkAsync(Owner? owner, CancellationToken stop)
     {
         using var service = owner is null

@@ -146,7 +146,7 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
                     all = all.WithKey(keyless, UniqueId.AccessKey(now));
                 }
 
-                // This also takes the user out of its groups.
+                // Remove the user, which also takes it out of its groups. Then add it again without policies.
                 var old = all.Find(account, name);
                 all = all.WithoutUser(old);
                 all = all with { Users = [.. all.Users, old with { Policies = [], Attached = null }] };

@@ -34,6 +34,7 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
         await web.StartAsync(stop);
         try
         {
+            // The inner loop repeats after each quick reset, and the outer loop after each full one.
             for (var isFirst = true; ; isFirst = false)
             {
                 await using (var run = new DevelopmentRun(folder.Layout, loggers) { UnknownCallers = unknown })

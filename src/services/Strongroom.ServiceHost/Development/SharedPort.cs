@@ -66,7 +66,7 @@ internal sealed class SharedPort(Layout layout, Func<Task> started, ILogger log)
                 return isWhole ? bytes : null;
             }
 
-            input.AdvanceTo(read.Buffer.Start, read.Buffer.End);
+            input.AdvanceTo(read.Buffer.Start, read.Buffer.End); // The next read waits for more of the record.
         }
     }
 }

@@ -33,9 +33,9 @@ internal sealed class ServersMachine(ControlPlaneClient control, string server) 
             return stored;
         }
 
-        // With null among the known ones, secrets that have no data key yet are skipped.
-        var known = stored.All(VaultSecret.Kind).Select(secret => secret.Ciphertext).Append(null).ToHashSet();
-        return copy.All(VaultSecret.Kind).Where(secret => !known.Contains(secret.Ciphertext)).Aggregate(stored, Add);
+        var known = stored.All(VaultSecret.Kind).Select(secret => secret.Ciphertext).ToHashSet();
+        var withDataKey = copy.All(VaultSecret.Kind).Where(secret => secret.Ciphertext is not null);
+        return withDataKey.Where(secret => !known.Contains(secret.Ciphertext)).Aggregate(stored, Add);
 
         // Another data key may have got the same name since the store went back.
         static RecordSet Add(RecordSet all, VaultSecret secret) =>
