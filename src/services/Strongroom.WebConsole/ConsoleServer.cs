@@ -29,6 +29,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
     /// <summary>Serves until it is stopped. Starts again when the settings change.</summary>
     public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("the console", ServeAsync, _log, stop);
 
+    // Returns true when the settings have changed, and false if the console is off or there is no endpoint.
     private async Task<bool> ServeAsync(CancellationToken stop)
     {
         if (_files.Read() is not { } settings || _endpoint.Read() is not { } endpoint)

@@ -27,8 +27,16 @@ public sealed class SharedConsole(Layout layout) : SharedSetting(ConsoleProgram.
             return;
         }
 
-        var local = _files.Read() ?? ConsoleFiles.Default(new EndpointFiles(layout).Read() ?? throw new RefusalException($"{layout.Root} has no endpoint."));
-        _files.Write(local with { IdleMinutes = (int)value["idle_minutes"]!, Provider = value["provider"].Deserialize(ConsoleJson.Default.ProviderSettings) });
+        var local = _files.Read();
+        if (local is null)
+        {
+            var endpoint = new EndpointFiles(layout).Read();
+            local = ConsoleFiles.Default(endpoint ?? throw new RefusalException($"{layout.Root} has no endpoint."));
+        }
+
+        var idleMinutes = (int)value["idle_minutes"]!;
+        var provider = value["provider"].Deserialize(ConsoleJson.Default.ProviderSettings);
+        _files.Write(local with { IdleMinutes = idleMinutes, Provider = provider });
     }
 
     // The supervisor starts or stops the console. A running console notices changed settings by itself.

@@ -62,7 +62,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
 
         var body = await ReadAsync(http);
         using var received = new ClearedBytes(body);
-        if (IncomingSignature.Refuse(http.Request, body, Service, SecretOf, time.GetUtcNow()) is { } cause)
+        if (IncomingSignature.Refuse(http.Request, body, Service, SelectStoreAndSecret, time.GetUtcNow()) is { } cause)
         {
             throw new XksRefusal(StatusCodes.Status401Unauthorized, "AuthenticationFailedException", cause);
         }
@@ -82,7 +82,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         };
 
         // Several key stores can share a path, so the credential also selects the store.
-        string? SecretOf(string id)
+        string? SelectStoreAndSecret(string id)
         {
             var found = routes.FindCredential(store.Path, id);
             store = found?.Store ?? store;

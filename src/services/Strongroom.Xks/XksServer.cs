@@ -100,19 +100,18 @@ public sealed class XksServer(
 
         // Log in now, because this takes longer than AWS KMS would wait for the first answer.
         await keys.CheckAsync(stop);
-        if (keys.Stranger is { } stranger)
+        if (keys.Stranger is { } untrustedHsms)
         {
-            throw stranger;
+            throw untrustedHsms;
         }
 
         var api = new XksApi(records, record.Cluster, keys, _log, time);
         var health = WatchedServer.Check(async cancel => FindOutage() ?? await FindTroubleAsync(cancel), time);
         var watched = new WatchedServer("xks", _calls, health, api.AnswerAsync) { Log = Calls };
         var listens = IPEndPoint.Parse(record.Listens);
-        var tls = new TlsServer(
-            () => certificate.Current,
-            record.ClientAuthority is { } authority ? new ClientCheck(FindFile(authority), record.ClientName).Refuse : null
-        );
+        var authority = record.ClientAuthority;
+        var clientCheck = authority is null ? null : new ClientCheck(FindFile(authority), record.ClientName);
+        var tls = new TlsServer(() => certificate.Current, clientCheck is null ? null : clientCheck.Refuse);
         await using var application = WebServer.Create(listens, tls, watched.AnswerAsync, loggers, load: _calls.Watch(new("xks")));
         var addressLookup = Task.FromResult(false);
         _keys = keys;

@@ -169,11 +169,9 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
     {
         if (_failure != cause)
         {
-            report(
-                _unsent.Count > 0 || receiver.MustRepeat
-                    ? $"{name} does not accept events: {cause}; they stay in the log and are sent again"
-                    : $"the events for {name} can't be read: {cause}"
-            );
+            var failedToSend = _unsent.Count > 0 || receiver.MustRepeat;
+            var notSent = $"{name} does not accept events: {cause}; they stay in the log and are sent again";
+            report(failedToSend ? notSent : $"the events for {name} can't be read: {cause}");
         }
 
         _failure = cause;

@@ -86,7 +86,7 @@ internal static class ShortJson
             {
                 ['\\', 'u', 'D' or 'd', '8' or '9' or 'A' or 'B' or 'a' or 'b', _, _, '\\', 'u', ..] => 12, // a surrogate pair
                 ['\\', 'u', ..] => 6,
-                ['\\' or (>= '\uD800' and <= '\uDBFF'), ..] => 2,
+                ['\\' or (>= '\uD800' and <= '\uDBFF'), ..] => 2, // a short escape, or an unescaped surrogate pair
                 _ => 1,
             };
             bytes += Encoding.UTF8.GetByteCount(quoted.AsSpan(end, characterLength));

@@ -47,7 +47,8 @@ public static class EncryptedPem
         var cipher = FileCipher.Find(cipherName);
         var iv = Convert.FromHexString(ivInHex);
         var data = TypedBase64.Decode(body);
-        return passphrase.TryUtf8(form => FilePassphrase.Wiping(DeriveKey(form, iv[..SaltSize], cipher.KeySize), key => cipher.Decrypt(key, iv, data)));
+        byte[] KeyOf(byte[] form) => DeriveKey(form, iv[..SaltSize], cipher.KeySize);
+        return passphrase.TryUtf8(form => FilePassphrase.Wiping(KeyOf(form), key => cipher.Decrypt(key, iv, data)));
     }
 
     // BouncyCastle has MD5 also on a host whose OpenSSL has only the FIPS provider.

@@ -46,7 +46,9 @@ internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
     public T? TryPkcs12<T>(Func<byte[], T?> open)
         where T : class
     {
-        return TryUtf8(form => TryDecodedAs(Encoding.UTF8, form) ?? (form is [] ? open([]) : TryLatin1(form)));
+        return TryUtf8(form => TryDecodedAs(Encoding.UTF8, form) ?? TryDeviation(form));
+
+        T? TryDeviation(byte[] form) => form is [] ? open([]) : TryLatin1(form);
 
         T? TryLatin1(byte[] form) => Ascii.IsValid(form) ? null : TryDecodedAs(Encoding.Latin1, form);
 

@@ -46,7 +46,8 @@ internal sealed class JavaKeystore
                 throw new CryptographicException($"it has an entry of the unknown kind {tag}");
             }
 
-            for (var certificatesLeft = tag == PrivateKeyTag ? ReadInt32() : 1; certificatesLeft > 0; certificatesLeft--)
+            var certificateCount = tag == PrivateKeyTag ? ReadInt32() : 1; // A private key is followed by its chain.
+            for (var index = 0; index < certificateCount; index++)
             {
                 _ = hasCertificateTypes ? ReadText() : null; // skips the type
                 Entries.Add(new(StoredEntry.Certificate, alias, Take(ReadInt32())));

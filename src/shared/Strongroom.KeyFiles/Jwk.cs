@@ -75,9 +75,12 @@ public static class Jwk
             {
                 name = json.GetString();
             }
-            else if (json.TokenType == JsonTokenType.String && json.CurrentDepth == depth && keyCount <= 1 && !members.TryAdd(name!, json.ValueSpan.ToArray()))
+            else if (json.TokenType == JsonTokenType.String && json.CurrentDepth == depth && keyCount <= 1)
             {
-                throw new KeyFileException($"{path}: the JWK has \"{name}\" twice");
+                if (!members.TryAdd(name!, json.ValueSpan.ToArray()))
+                {
+                    throw new KeyFileException($"{path}: the JWK has \"{name}\" twice");
+                }
             }
         }
 

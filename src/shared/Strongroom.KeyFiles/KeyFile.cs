@@ -32,11 +32,13 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         var hasNamedEntries = _others.Exists(other => other.Name != path);
         if (hasFoundNothing && !hasNamedEntries && !_hasReported)
         {
-            var content = _others is [] ? "in a known format" : $"but only: {string.Join(", ", _others.Select(other => other.What).Distinct().Take(10))}";
+            var otherParts = string.Join(", ", _others.Select(other => other.What).Distinct().Take(10));
+            var content = _others is [] ? "in a known format" : $"but only: {otherParts}";
             skip(new(WholeFile, path, $"it contains no private key or certificate {content}"));
             return;
         }
 
+        // A public key is not reported as skipped if the file also has its private key.
         var imported = found.Keys[_countsBefore.Keys..].Select(key => (string?)Convert.ToHexString(key.PublicKey)).ToHashSet();
         foreach (var (name, what, _) in _others.Where(other => !imported.Contains(other.PublicKey)))
         {
@@ -44,7 +46,8 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         }
     }
 
-    // Compares unchecked keys with the file's public keys. Only these show damage, as any number is a valid secret.
+    // Compares unchecked keys with the file's public keys. Any number is a valid secret, so only its public key can
+    // show that a secret is damaged.
     private void CheckKeysWith(byte[][] publicKeys)
     {
         var statedCoordinates = publicKeys.Select(PublicKeyDer.CoordinateOf).OfType<string>().ToHashSet();
@@ -88,8 +91,12 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         if (JavaKeystore.Is(bytes))
         {
             var keystore = new JavaKeystore(bytes);
-            var opened = passphrase.TryText(form => keystore.HasPassphrase(form) ? keystore : null) ?? throw KeyFileException.NotOpened();
-            foreach (var entry in opened.Entries)
+            if (passphrase.TryText(form => keystore.HasPassphrase(form) ? keystore : null) is null)
+            {
+                throw KeyFileException.NotOpened();
+            }
+
+            foreach (var entry in keystore.Entries)
             {
                 string[] remedy = ["keytool", "-keypasswd", "-keystore", path, "-alias", entry.Alias!];
                 ReadEntry(entry, "it has its own passphrase; give it that of the keystore:", remedy);
@@ -101,7 +108,8 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         }
         else if (bytes is [0x1E, 0xF1, 0xB5, 0xB0, ..] or [7, 2, 0, 0, ..])
         {
-            throw new KeyFileException($"Windows' format {(bytes[0] == 7 ? "PRIVATEKEYBLOB" : "PVK")} is not supported") { IsConvertible = true };
+            var format = bytes[0] == 7 ? "PRIVATEKEYBLOB" : "PVK";
+            throw new KeyFileException($"Windows' format {format} is not supported") { IsConvertible = true };
         }
         else if (DerFormats.IsBinary(bytes))
         {
@@ -138,7 +146,8 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
             Guard(kind, path, () => ReadBlock($"block {label}", der));
         }
 
-        if (pem.Text.Count("-----BEGIN ") > pem.Blocks.Count + encrypted.Count)
+        var hasUnreadBlock = pem.Text.Count("-----BEGIN ") > pem.Blocks.Count + encrypted.Count;
+        if (hasUnreadBlock)
         {
             var isPgp = pem.Text.Contains("BEGIN PGP", StringComparison.Ordinal);
             var reason = isPgp ? "it contains no secret key; run: gpg --export-secret-keys" : "one of its PEM blocks is damaged";
@@ -186,7 +195,8 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
                 var bundle = new SignedCms();
                 bundle.Decode(block.Span);
                 found.Certificates.AddRange(bundle.Certificates);
-                var parts = DerFormats.Fields(new AsnReader(DerFormats.Fields(block)[1], AsnEncodingRules.BER).PeekContentBytes());
+                var signedData = new AsnReader(DerFormats.Fields(block)[1], AsnEncodingRules.BER).PeekContentBytes();
+                var parts = DerFormats.Fields(signedData);
                 var hasCrls = parts.Exists(part => part.Span is [0xA1, not 0, ..]); // SignedData's field [1], not empty
                 _others.AddRange(hasCrls ? [(path, "CRL", null)] : []);
                 break;
@@ -265,8 +275,11 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
     }
 
     // Adds the key, and clears der. A null der means that the decryption has failed.
-    private void AddDecrypted(string label, byte[]? der) =>
-        found.Keys.Add(FilePassphrase.Wiping(der ?? throw KeyFileException.NotOpened(), plain => PrivateKeyDer.Read(label, plain)));
+    private void AddDecrypted(string label, byte[]? der)
+    {
+        var decrypted = der ?? throw KeyFileException.NotOpened();
+        found.Keys.Add(FilePassphrase.Wiping(decrypted, plain => PrivateKeyDer.Read(label, plain)));
+    }
 
     // Runs read, and reports its failure as a skipped entry, so that the other parts are still read.
     private void Guard(string kind, string name, Action read)
@@ -275,13 +288,13 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         {
             read();
         }
+        catch (KeyFileException refused) when (refused.IsConvertible && _conversion is not [])
+        {
+            Report(new(kind, name, $"{refused.Message}; convert it:", _conversion));
+        }
         catch (KeyFileException refused)
         {
-            Report(
-                refused.IsConvertible && _conversion is not []
-                    ? new(kind, name, $"{refused.Message}; convert it:", _conversion)
-                    : new(kind, name, refused.Message) { IsDamaged = refused.IsOfDamage }
-            );
+            Report(new(kind, name, refused.Message) { IsDamaged = refused.IsOfDamage });
         }
         catch (Exception damaged) when (KeyFileReader.IsDamage(damaged))
         {

@@ -71,6 +71,7 @@ internal static class PasswordEncryption
         }
 
         var iv = scheme.ReadOctetString();
-        return passphrase.TryUtf8(form => Wiping(derivation.Derive(form, cipher.KeySize), key => cipher.Decrypt(key, iv, data)));
+        byte[]? DecryptWith(byte[] key) => cipher.Decrypt(key, iv, data);
+        return passphrase.TryUtf8(form => Wiping(derivation.Derive(form, cipher.KeySize), DecryptWith));
     }
 }

@@ -96,7 +96,8 @@ internal static class PrivateKeyDer
             return ECDsa.Create(new ECParameters { Curve = curve, D = padded });
         });
         var point = FieldWithTag(0xA1);
-        if (!point.IsEmpty && point.Span.IndexOf(key.ExportParameters(includePrivateParameters: false).Q.X) < 0)
+        byte[]? DerivedX() => key.ExportParameters(includePrivateParameters: false).Q.X;
+        if (!point.IsEmpty && point.Span.IndexOf(DerivedX()) < 0) // Every encoding of a point contains its x.
         {
             throw new CryptographicException(OtherPublicKey);
         }
@@ -110,7 +111,7 @@ internal static class PrivateKeyDer
 
     public static (ECCurve Curve, int Size) CurveOf(ReadOnlyMemory<byte> parameters)
     {
-        var isOid = parameters.Span is [6, ..];
+        var isOid = parameters.Span is [6, ..]; // Otherwise the parameters list the curve's numbers.
         var oid = isOid ? Reader(parameters).ReadObjectIdentifier() : FileKey.Curves.Keys.FirstOrDefault(HasNumbersOf);
         return oid is not null && FileKey.Curves.TryGetValue(oid, out var size)
             ? (ECCurve.CreateFromValue(oid), size)

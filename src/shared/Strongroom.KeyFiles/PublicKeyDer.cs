@@ -68,8 +68,8 @@ public static class PublicKeyDer
         {
             return Split(info) switch
             {
-                (Pkcs8.Ec, _, [2 or 3, .. var x]) => Convert.ToHexString(x),
-                (Pkcs8.Ec, _, [_, .. var both]) => Convert.ToHexString(both, 0, both.Length / 2),
+                (Pkcs8.Ec, _, [2 or 3, .. var x]) => Convert.ToHexString(x), // a compressed point
+                (Pkcs8.Ec, _, [_, .. var xAndY]) => Convert.ToHexString(xAndY, 0, xAndY.Length / 2),
                 (Pkcs8.Ed25519 or Pkcs8.X25519, _, var point) => Convert.ToHexString(point),
                 _ => null,
             };

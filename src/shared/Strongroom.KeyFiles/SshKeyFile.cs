@@ -59,7 +59,8 @@ internal static class SshKeyFile
 
         // The MAC covers spaces at the end of the comment. So lines are trimmed only if an editor has padded them.
         var lines = file.Trim().ToString().ReplaceLineEndings("\n").Split('\n');
-        var text = string.Join('\n', char.IsWhiteSpace(lines[0][^1]) ? lines.Select(line => line.TrimEnd()) : lines);
+        var isPadded = char.IsWhiteSpace(lines[0][^1]);
+        var text = string.Join('\n', isPadded ? lines.Select(line => line.TrimEnd()) : lines);
         var memory = Number("Argon2-Memory");
         if (memory > MaxArgon2KiB)
         {
@@ -67,7 +68,9 @@ internal static class SshKeyFile
         }
 
         passphrase.Allow((long)memory * Number("Argon2-Passes"));
-        return Read(label, text, Header("PuTTY-User-Key-File-") ?? "", Header("Encryption") == "none" ? null : passphrase);
+        var algorithm = Header("PuTTY-User-Key-File-") ?? "";
+        var isEncrypted = Header("Encryption") != "none";
+        return Read(label, text, algorithm, isEncrypted ? passphrase : null);
 
         string? Header(string name) => text.Split('\n').SingleOrDefault(line => line.StartsWith(name, StringComparison.Ordinal))?.Split(' ')[^1];
 
@@ -93,7 +96,8 @@ internal static class SshKeyFile
             throw new CryptographicException("it is too long for an SSH key");
         }
 
-        using var file = passphrase is null ? Open(text, null) : passphrase.TryText(form => form is [] ? null : Open(text, new(form)));
+        PrivateKeyFile? OpenWith(char[] form) => form is [] ? null : Open(text, new(form));
+        using var file = passphrase is null ? Open(text, null) : passphrase.TryText(OpenWith);
         return file?.Key switch
         {
             RsaKey rsa => Rsa(label, [0, rsa.Modulus, rsa.Exponent, rsa.D, rsa.P, rsa.Q, rsa.DP, rsa.DQ, rsa.InverseQ]),

@@ -81,8 +81,10 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
                 }
             }
         }
-        catch (Exception broken)
-            when (broken is StoreException { Fatal: false } or RpcException || (broken is OperationCanceledException && !stop.IsCancellationRequested)) { }
+        catch (Exception broken) when (broken is StoreException { Fatal: false } or RpcException) { }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested) { }
+
+        // The stream has ended or was restarted. The caller opens a new one.
         if (member is not null)
         {
             store.Etcd.Leave(member);

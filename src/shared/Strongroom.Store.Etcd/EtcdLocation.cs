@@ -39,7 +39,8 @@ internal sealed record EtcdLocation(IReadOnlyList<string> Members, string Name, 
         {
             throw Wrong($"'{wrong}' is not HOST:PORT");
         }
-        var files = queryStart < 0 ? [] : location[(queryStart + 1)..].Split('&').Select(part => part.Split('=', 2)).ToList();
+        var parameters = queryStart < 0 ? [] : location[(queryStart + 1)..].Split('&');
+        var files = parameters.Select(parameter => parameter.Split('=', 2)).ToList(); // each is a name and a path
         if (files.FirstOrDefault(file => file[0] is not ("ca" or "cert" or "key")) is { } unknown)
         {
             throw Wrong($"'{unknown[0]}' is not known; there are ca, cert and key");

@@ -109,6 +109,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     }
 
     // Asks the members in turn. Returns null if the request must not be repeated, and its outcome is unknown.
+    // Otherwise the next member is asked if one is unreachable, silent or outdated.
     private async Task<T?> AskAsync<T>(Call<T> call, bool mayRepeat, TimeSpan within, CancellationToken cancel)
         where T : class, IAnswer
     {

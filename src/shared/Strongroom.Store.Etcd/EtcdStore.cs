@@ -90,7 +90,8 @@ internal sealed class EtcdStore : IStore
         var page = await ReadPageAsync(request, cancel);
         var at = request.At ?? new(page?.Header.Revision ?? 0);
         var records = page?.Kvs.Select(record => new StoredRecord(Keys.Path(record), record.Value.Memory, new(record.ModRevision))).ToList();
-        return new(records, at, page is { More: true } ? records![^1].Path : null, await _compacted.FindAsync(cancel));
+        var next = page is { More: true } ? records![^1].Path : null;
+        return new(records, at, next, await _compacted.FindAsync(cancel));
     }
 
     public IStoreWatch Watch(string prefix, Revision after) => new EtcdWatch(this, prefix, after);
@@ -182,6 +183,7 @@ internal sealed class EtcdStore : IStore
             }
             catch (RpcException failed) when (EtcdErrors.IsTooLong(failed) && range.Limit > 1)
             {
+                // Try again with a smaller page. Later reads also use this size.
                 _recordsOfPage = Math.Max(1, (int)range.Limit / 8);
                 range.Limit = _recordsOfPage;
             }

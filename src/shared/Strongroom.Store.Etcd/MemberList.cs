@@ -42,12 +42,14 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
     {
         var own = ring.All[0];
         var inUse = ring.First;
-        if (own == inUse || await TimeAsync(own) is not { } ownTime)
+        var ownTime = own == inUse ? null : await TimeAsync(own);
+        if (ownTime is null)
         {
             return;
         }
 
-        var isOwnSlower = ownTime > (2 * await TimeAsync(inUse)) + Noise; // False if the other member does not answer.
+        var otherTime = await TimeAsync(inUse);
+        var isOwnSlower = ownTime > (2 * otherTime) + Noise; // False if the other member does not answer.
         if (!isOwnSlower)
         {
             ring.Choose(own);
@@ -72,7 +74,8 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
             if (answer is not null && lastSeen.IsSameEtcd(answer.Header))
             {
                 _listed = answer.Members;
-                UpdateRing([.. _listed.Where(listed => !listed.IsLearner).Select(AddressOf).OfType<string>()]);
+                var voters = _listed.Where(listed => !listed.IsLearner);
+                UpdateRing([.. voters.Select(AddressOf).OfType<string>()]);
                 return;
             }
         }

@@ -47,10 +47,8 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
         lock (_lock)
         {
             var (members, first) = _order;
-            MemberConnection[] newMembers =
-            [
-                .. changed.Current.Select(address => Array.Find(members, member => member.Address == address) ?? new MemberConnection(address, location)),
-            ];
+            MemberConnection? FindOld(string address) => Array.Find(members, member => member.Address == address);
+            var newMembers = changed.Current.Select(address => FindOld(address) ?? new(address, location)).ToArray();
             _order = new(newMembers, Math.Max(0, Array.IndexOf(newMembers, members[first])));
             Addresses = changed;
         }

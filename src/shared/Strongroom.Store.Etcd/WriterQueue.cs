@@ -110,12 +110,11 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
                 ahead.RemoveAt(0);
                 await RemoveAsync(first); // That writer has died or is too slow.
             }
-            else if (await _nextAnswer)
+            else if (await _nextAnswer) // false if the watch has ended
             {
-                var removed = _stream!
-                    .ResponseStream.Current.Events.Where(change => change.Type == Event.Types.Type.Delete && change.Kv.ModRevision > readAt)
-                    .Select(change => change.Kv.Key)
-                    .ToHashSet();
+                var changes = _stream!.ResponseStream.Current.Events.Where(change => change.Kv.ModRevision > readAt);
+                var deletions = changes.Where(change => change.Type == Event.Types.Type.Delete);
+                var removed = deletions.Select(change => change.Kv.Key).ToHashSet();
                 ahead.RemoveAll(removed.Contains);
                 _nextAnswer = _stream.ResponseStream.MoveNext(CancellationToken.None);
             }

@@ -69,7 +69,7 @@ public sealed class Freshness
         var since = Interlocked.CompareExchange(ref _waitingSince, now, 0); // 0: this caller is the first to wait
         var patienceLeft = patience - new TimeSpan(since == 0 ? 0 : now - since);
 
-        // A caller waits for the read that has begun, and then for its own.
+        // The brief attempt must cover two reads: the one that has already begun, and the caller's own.
         var briefWait = new TimeSpan(Math.Clamp(4 * ReadTakes.Ticks, MinWait.Ticks, MaxWait.Ticks));
         using var deadline = patienceLeft > briefWait ? new AnswerDeadline(patienceLeft, cancel) : null;
         try
@@ -126,7 +126,8 @@ public sealed class Freshness
             do
             {
                 // Waits until the next read is due, but only briefly, because admins can lower the limit.
-                await Task.Delay(new TimeSpan(Math.Clamp((RenewalAge(limit) - Age).Ticks, 0, MinWait.Ticks * 2)));
+                var dueIn = RenewalAge(limit) - Age;
+                await Task.Delay(new TimeSpan(Math.Clamp(dueIn.Ticks, 0, MinWait.Ticks * 2)));
                 await ReadAsync();
             } while (ReadTakes > SlowRead && _clock.Now.Ticks - Volatile.Read(ref _askedAt) < IdleAfter.Ticks);
         }

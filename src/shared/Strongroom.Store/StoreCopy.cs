@@ -79,7 +79,8 @@ public static class StoreCopy
                 }
 
                 // Requiring that the paths don't exist keeps another cluster's records from being overwritten.
-                var outcome = await store.CommitAsync(new([.. operations.Select(put => new StoreCompare(put.Path, Revision.None))], operations), cancel);
+                var areAbsent = operations.Select(put => new StoreCompare(put.Path, Revision.None));
+                var outcome = await store.CommitAsync(new([.. areAbsent], operations), cancel);
                 if (outcome.Status != CommitStatus.Committed)
                 {
                     throw new StoreException("The target store already has records, or did not answer.");

@@ -47,7 +47,7 @@ public sealed unsafe class TlsContext : SafeHandle
         _options = new GCHandle<TlsOptions>(options);
         var ciphers = options.AllowsTls12 ? CiphersOfTls12() : "";
 
-        // The new context has the MinProtocol of the host's openssl.cnf.
+        // The new context has the MinProtocol of the host's openssl.cnf. Raise that minimum, but never lower it.
         var minimum = Math.Max(SSL_CTX_ctrl(this, GetMinimumVersion, 0, 0), ciphers.Length > 0 ? Tls12 : Tls13);
         Must(SSL_CTX_ctrl(this, SetMinimumVersion, minimum, 0) == 1, "the versions of TLS");
         Must(ciphers.Length == 0 || SSL_CTX_set_cipher_list(this, ciphers) == 1, "the ciphers");
@@ -128,7 +128,8 @@ public sealed unsafe class TlsContext : SafeHandle
     {
         for (var next = offered; next < offered + offeredLength; next += 1 + *next)
         {
-            if (Ascii.Equals(new ReadOnlySpan<byte>(next + 1, *next), GCHandle<TlsOptions>.FromIntPtr(options).Target.Protocol))
+            var name = new ReadOnlySpan<byte>(next + 1, *next);
+            if (Ascii.Equals(name, GCHandle<TlsOptions>.FromIntPtr(options).Target.Protocol))
             {
                 *chosen = next + 1;
                 *chosenLength = *next;

@@ -88,10 +88,12 @@ internal static class ActivityPage
                 ? Form.Download($"Export {name}", Address(visit, "activity/export", ("format", format)))
                 : Form.Download($"Export {name} anyway", Address(visit, "activity/export", ("format", format), ("incomplete", "yes")));
 
-        static Html MeaningOfAlias(string arn) =>
-            Hint(
-                $"In {arn.Split(':')[3]}, this alias now means the key {Link(To("key", ("id", arn), ("region", arn.Split(':')[3])), arn.ShortName())}. Calls with its earlier keys are shown too."
-            );
+        static Html MeaningOfAlias(string arn)
+        {
+            var region = arn.Split(':')[3];
+            var key = Link(To("key", ("id", arn), ("region", region)), arn.ShortName());
+            return Hint($"In {region}, this alias now means the key {key}. Calls with its earlier keys are shown too.");
+        }
     }
 
     /// <summary>The newest uses and changes of a KMS key.</summary>
@@ -132,13 +134,20 @@ internal static class ActivityPage
                 throw new RefusedException(message, first.Code, first.Request);
             }
 
-            string[] gaps = [.. timeline.Gaps.Select(gap => gap.Message).Where(reportedGaps.Add)];
-            var lines = gaps.Select(JsonNode (gap) => new JsonObject { ["eventName"] = Missing, ["errorMessage"] = gap })
-                .Concat(events.Select(entry => entry.Logged));
-            return isJson
-                ? (Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line.ToJsonString() + "\n"))), isCut)
-                : (Csv.Rows(gaps.Select(gap => new[] { "", "", "", Missing, "", gap, "", "", "", "" }).Concat(events.Select(RowOf))), isCut);
+            string[] newGaps = [.. timeline.Gaps.Select(gap => gap.Message).Except(reportedGaps)];
+            reportedGaps.UnionWith(newGaps);
+            if (isJson)
+            {
+                var lines = newGaps.Select(JsonOfGap).Concat(events.Select(entry => entry.Logged));
+                return (Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line.ToJsonString() + "\n"))), isCut);
+            }
+
+            return (Csv.Rows(newGaps.Select(RowOfGap).Concat(events.Select(RowOf))), isCut);
         }
+
+        static JsonNode JsonOfGap(string gap) => new JsonObject { ["eventName"] = Missing, ["errorMessage"] = gap };
+
+        static string[] RowOfGap(string gap) => ["", "", "", Missing, "", gap, "", "", "", ""];
 
         static string[] RowOf(TimelineEvent entry) =>
             [
@@ -183,8 +192,14 @@ internal static class ActivityPage
         {
             var refusal = await visit.Calls.ForecastAsync("kms:DescribeKey", new() { ["KeyId"] = alias }, region, visit.Cancel);
             var found = refusal is null ? await visit.TryAsync("kms", "DescribeKey", new() { ["KeyId"] = alias }, region) : null;
-            keys.AddRange(found is null ? [] : [found["KeyMetadata"].Text("Arn")]);
-            mayHaveMissedKey |= found is null && (refusal is null || refusal.IsDenial);
+            if (found is not null)
+            {
+                keys.Add(found["KeyMetadata"].Text("Arn"));
+            }
+            else if (refusal is null || refusal.IsDenial) // The call has failed, or is not permitted.
+            {
+                mayHaveMissedKey = true;
+            }
         }
 
         // The default selection hides reads, and the form always sends it. It must not hide an operation that the person has typed.

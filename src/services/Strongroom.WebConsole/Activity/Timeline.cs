@@ -74,7 +74,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
     {
         List<TimelineEvent> events = [];
         var wanted = count + Math.Max(Extra, count / 2);
-        await TryAsync("", async () => events.AddRange(await CallsAsync(wanted)));
+        await TryAsync(log: "", async () => events.AddRange(await CallsAsync(wanted)));
         foreach (var (cluster, login) in withAuditLogs ? _clusters : [])
         {
             await TryAsync(cluster, async () => events.AddRange(await AuditAsync(login.Client, cluster, wanted)));
@@ -99,6 +99,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
         return time?.Year > 1970 ? time : throw new RefusedException($"'{text}' is not a time after 1970, such as 2026-12-24T18:00Z.");
     }
 
+    // Runs read, and notes its failure as a gap. The log is a cluster's id, or "" for the logs of calls.
     private async Task TryAsync(string log, Func<Task> read)
     {
         try
@@ -134,7 +135,8 @@ internal sealed class Timeline(Visit visit, string key, string show)
         var gaps = found.Items(nameof(Gaps)).Select(gap => $"{gap}");
         if (RecentChanges is { } shown)
         {
-            gaps = CallGaps.OfChanges(found, events.Length < shown ? DateTimeOffset.MinValue : events[^shown].Time);
+            var oldestShown = events.Length < shown ? DateTimeOffset.MinValue : events[^shown].Time;
+            gaps = CallGaps.OfChanges(found, oldestShown);
         }
 
         Gaps.AddRange(gaps.Select(gap => new RefusedException(gap)));
@@ -145,7 +147,8 @@ internal sealed class Timeline(Visit visit, string key, string show)
     {
         var handle = ClusterKeysTab.HandleOf(key);
         var action = visit["operation"];
-        AuditOperation[] operations = [.. Enum.GetValues<AuditOperation>().Where(code => code.ToString().Contains(action, StringComparison.OrdinalIgnoreCase))];
+        bool IsSearched(AuditOperation code) => code.ToString().Contains(action, StringComparison.OrdinalIgnoreCase);
+        var operations = Array.FindAll(Enum.GetValues<AuditOperation>(), IsSearched);
         if (visit.IsSet("request") || operations.Length == 0)
         {
             return [];
@@ -171,7 +174,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
         Gaps.AddRange(reader.Gaps.Select(gap => new RefusedException(gap.Text)));
         return entries.Select(entry => TimelineEvent.OfAudit(JsonNode.Parse(JsonLines.ToText(entry))!));
 
-        bool HasTarget(AuditEntry entry) =>
+        bool MatchesKeyText(AuditEntry entry) =>
             labelled.Contains(entry.Event.Key ?? 0)
             || labelled.Contains(entry.Event.SecondKey ?? 0)
             || Array.Exists([entry.Event.Target?.Name ?? "", entry.Log.Cluster, entry.Log.Hsm], name => name.Contains(key, StringComparison.OrdinalIgnoreCase));
@@ -180,7 +183,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
             (show is "changes" or "uses" && Routine.Contains(operation)) || (show == "changes" && Uses.Contains(operation));
 
         bool Takes(AuditEntry entry) =>
-            (handle is not null || HasTarget(entry))
+            (handle is not null || MatchesKeyText(entry)) // The filter has already compared the handle.
             && operations.Contains(entry.Event.Operation)
             && entry.Subject.User.Contains(visit["user"], StringComparison.OrdinalIgnoreCase)
             && !IsHidden(entry.Event.Operation);

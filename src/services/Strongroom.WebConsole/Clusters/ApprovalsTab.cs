@@ -19,11 +19,9 @@ internal static class ApprovalsTab
             return Notice("quiet", "Auditors don't approve changes. The page Activity shows who has approved each change.");
         }
 
-        Html[] waiting =
-        [
-            .. visit.Site.Waiting.Of(cluster.Id).Where(entry => entry.Login.Role == login.Role).Select(entry => Show(cluster, login, entry)),
-            .. await ClusterRequests.ShowAsync(visit, cluster, login),
-        ];
+        var ofOwnRole = visit.Site.Waiting.Of(cluster.Id).Where(entry => entry.Login.Role == login.Role);
+        var ofConsole = ofOwnRole.Select(entry => Show(cluster, login, entry));
+        Html[] waiting = [.. ofConsole, .. await ClusterRequests.ShowAsync(visit, cluster, login)];
         var tokens = await login.Client.ListQuorumTokensAsync(visit.Cancel);
         var rows = tokens.Select(token =>
             new Html?[]
@@ -217,7 +215,8 @@ internal static class ApprovalsTab
 
         // The change runs with the requester's rights, which may have been withdrawn since the last sweep.
         await Withdrawals.CheckAsync(visit.Site, entry.Session, calls: null, visit.Cancel);
-        return visit.Site.Waiting.Of(cluster.Id).Contains(entry) ? (login, entry) : throw NoLongerWaits();
+        var stillWaits = visit.Site.Waiting.Of(cluster.Id).Contains(entry);
+        return stillWaits ? (login, entry) : throw NoLongerWaits();
     }
 
     private static RefusedException NoLongerWaits() =>

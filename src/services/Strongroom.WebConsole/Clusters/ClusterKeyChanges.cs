@@ -45,16 +45,21 @@ internal static class ClusterKeyChanges
             return new Done(next, "The key was deleted.");
         }
 
+        var shares = operation == "share";
+        var verb = shares ? "share" : "stop sharing";
+        var info = await client.GetKeyInfoAsync(key, visit.Cancel);
         var change = new ClusterChange(
-            $"{(operation == "share" ? "share" : "stop sharing")} the key {ClusterKeysTab.ReferenceOf(key)} with {user}",
-            (await client.GetKeyInfoAsync(key, visit.Cancel)).ManageQuorum,
+            $"{verb} the key {ClusterKeysTab.ReferenceOf(key)} with {user}",
+            info.ManageQuorum,
             () => client.GenerateQuorumTokenAsync(QuorumService.KeyManagement, key),
-            () => operation == "share" ? client.ShareKeyAsync(key, user) : client.UnshareKeyAsync(key, user)
+            () => shares ? client.ShareKeyAsync(key, user) : client.UnshareKeyAsync(key, user)
         )
         {
-            Check = () => operation == "share" ? RequestChecks.RequireUserAsync(visit, client, user, Role.CryptoUser) : Task.CompletedTask,
+            Check = () => shares ? RequireUserAsync() : Task.CompletedTask,
         };
         return await ApprovalsTab.RunOrRequestAsync(visit, cluster, login, change, next);
+
+        Task RequireUserAsync() => RequestChecks.RequireUserAsync(visit, client, user, Role.CryptoUser);
     }
 
     private static Task CreateAsync(Visit visit, HsmSession session)

@@ -71,11 +71,13 @@ internal static class ClusterKeysTab
         var isUser = login.Role == Role.CryptoUser;
         var noKeys = Notice("quiet", "Admins and auditors can't create or use keys. Log in as a crypto user for that.");
         var rows = keys.Select((key, index) => Row(cluster, login, key, infos[index], uses[index]));
+        var firstPage = visit.IsSet("after") ? Address(after: null) : null;
+        var nextPage = found.Keys.Length > PageSize ? Address(after: ReferenceOf(keys[^1].Handle)) : null;
         var list = Join(
             When(!isUser, noKeys),
             Form.Filter("cluster", Field.Hidden("id", cluster.Id), Field.Hidden("tab", "keys"), Field.Optional("Label", "text", visit["text"])),
             Table(["Key", "Type", "Attributes", "Owner", "Last used", "Actions"], rows, "No keys were found."),
-            Pager(visit.IsSet("after") ? Address(null) : null, found.Keys.Length > PageSize ? Address(ReferenceOf(keys[^1].Handle)) : null)
+            Pager(firstPage, nextPage)
         );
         var create = Form.Dialog(
             "Create key",
@@ -98,7 +100,9 @@ internal static class ClusterKeysTab
         var name = label.Trim().OrNull() ?? reference;
         var shared = info.SharedWith.Select(user => user.Name).ToArray();
         var type = Number(Cka.KeyType);
-        var bits = Number(Cka.ModulusBits) + (8 * Number(Cka.ValueLen));
+        var bits = Number(Cka.ModulusBits) + (8 * Number(Cka.ValueLen)); // A missing attribute counts as 0.
+        var typeAndSize = Types.GetValueOrDefault(type, $"0x{type:x}") + (bits > 0 ? $"-{bits}" : "");
+        var trueFlags = Flags.Where(flag => values.GetValueOrDefault(flag.Type) is [not 0]).Select(flag => flag.Name);
         var isOwner = login.Role == Role.CryptoUser && info.Owner == login.User;
         var quorum = info.ManageQuorum > 1 || info.UseQuorum > 1 ? $"approvals: {info.ManageQuorum} to manage, {info.UseQuorum} to use" : "";
         var newUser = Field.Text("Crypto user", "user", hint: "This user can use the key, but not manage it.");
@@ -110,8 +114,8 @@ internal static class ClusterKeysTab
         return
         [
             H($"<div>{label}</div>{Id(reference)}"),
-            Below(Types.GetValueOrDefault(type, $"0x{type:x}") + (bits > 0 ? $"-{bits}" : ""), Classes.GetValueOrDefault(Number(Cka.Class), "")),
-            Below(string.Join(", ", Flags.Where(flag => values.GetValueOrDefault(flag.Type) is [not 0]).Select(flag => flag.Name)), quorum),
+            Below(typeAndSize, Classes.GetValueOrDefault(Number(Cka.Class), "")),
+            Below(string.Join(", ", trueFlags), quorum),
             Below(info.Owner, shared.Length == 0 ? "" : "shared with " + string.Join(", ", shared)),
             lastUse,
             Actions(

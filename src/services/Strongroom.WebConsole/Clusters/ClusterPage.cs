@@ -12,7 +12,8 @@ internal static class ClusterPage
     public static async Task<Reply> ShowAsync(Visit visit)
     {
         var cluster = await ShownCluster.ReadAsync(visit);
-        var (tab, command) = (cluster.IsNew ? "" : visit["tab"]) switch
+        var chosenTab = cluster.IsNew ? "" : visit["tab"]; // A cluster that is being set up shows only its HSMs.
+        var (tab, command) = chosenTab switch
         {
             "users" => ("Users", "cloudhsm-cli user list"),
             "keys" => ("Keys", "cloudhsm-cli key list --verbose"),
@@ -59,11 +60,10 @@ internal static class ClusterPage
         var loads = (await visit.TryAsync("strongroom", "DescribeDeployment", [])).Items("Hsms");
         var days = details["BackupRetentionPolicy"].Text("Value");
         var versions = await Task.WhenAll(cluster.Hsms.Select(hsm => VersionAsync(visit, cluster, hsm)));
-        var hsms = Table(
-            ["HSM", "State", "Zone", "Address", "Version", "Load", "Action"],
-            cluster.Hsms.Zip(versions, (hsm, version) => Row(cluster, hsm, version, Array.Find(loads, load => load.Text("Hsm") == hsm.Text("HsmId")))),
-            "The cluster has no HSM."
-        );
+        JsonNode? LoadOf(JsonNode hsm) => Array.Find(loads, load => load.Text("Hsm") == hsm.Text("HsmId"));
+        var rows = cluster.Hsms.Zip(versions, (hsm, version) => Row(cluster, hsm, version, LoadOf(hsm)));
+        string[] headings = ["HSM", "State", "Zone", "Address", "Version", "Load", "Action"];
+        var hsms = Table(headings, rows, "The cluster has no HSM.");
         var retention = Field.Text("Days to keep backups", "days", days, "7 to 379");
         var warning = Hint("After this, its users and keys exist only in its backups.");
         var delete = Form.Danger("Delete cluster", $"Delete {cluster.Id}?", cluster.Change("change", "DeleteCluster"), warning, Field.Confirmation(cluster.Id));
@@ -86,7 +86,8 @@ internal static class ClusterPage
     // Only the HSM knows its version and its FIPS module. The result is null if it does not answer quickly.
     private static async Task<Html?> VersionAsync(Visit visit, ShownCluster cluster, JsonNode hsm)
     {
-        if (cluster.IsNew || hsm.Text("State") != "ACTIVE" || !IPAddress.TryParse(hsm.Text("EniIp") + hsm.Text("EniIpV6"), out var address))
+        var ipV4OrV6 = hsm.Text("EniIp") + hsm.Text("EniIpV6");
+        if (cluster.IsNew || hsm.Text("State") != "ACTIVE" || !IPAddress.TryParse(ipV4OrV6, out var address))
         {
             return null;
         }

@@ -31,7 +31,8 @@ internal static class ClusterRequests
         }
 
         var approval = new ApproveRequestRequest(request.Id, login.User, ApprovalsTab.SignatureOf(file, login), "");
-        var wait = PendingRequests.WaitOf((await login.Client.CallAsync<ApproveRequestRequest, ApproveRequestReply>(approval, visit.Cancel)).Request);
+        var reply = await login.Client.CallAsync<ApproveRequestRequest, ApproveRequestReply>(approval, visit.Cancel);
+        var wait = PendingRequests.WaitOf(reply.Request); // null if the request no longer waits
         visit.EventDetails["State"] = wait is null ? "approved" : "waiting";
         return new Done(cluster.Address("approvals"), wait is null ? $"Request {request.Number} is approved." : $"Your approval was added. The {wait}.");
     }

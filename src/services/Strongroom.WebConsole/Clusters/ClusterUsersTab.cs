@@ -66,7 +66,8 @@ internal static class ClusterUsersTab
     {
         var value = (ulong)visit.Number("value");
         var service = Array.Find(Services, row => row.Value == visit["service"]);
-        var number = Enum.Parse<QuorumService>(service.Value ?? throw new RefusedException("Choose what the quorum is for."));
+        var serviceName = service.Value ?? throw new RefusedException("Choose what the quorum is for.");
+        var number = Enum.Parse<QuorumService>(serviceName);
         return new ClusterChange(
             $"require {value} approvals for {service.Text.ToLowerInvariant()}",
             needed,
@@ -87,6 +88,7 @@ internal static class ClusterUsersTab
         var user = $"the {RoleName.Of(role)} {name}";
         var password = Encoding.UTF8.GetBytes(visit.NewPassword());
         var isSelf = name == login.User && role == login.Role;
+        var neededForPassword = isSelf && role != Role.Admin ? 1 : needed; // 1 means that nobody else must approve
         return visit["do"] switch
         {
             "create" => Of($"create {user}", ApprovedOperation.CreateUser, name, () => client.CreateUserAsync(name, role, password)),
@@ -94,7 +96,7 @@ internal static class ClusterUsersTab
                 client.ChangePasswordAsync(name, role, password)
             ) with
             {
-                Needed = isSelf && role != Role.Admin ? 1 : needed,
+                Needed = neededForPassword,
             },
             "delete" when heir.Length > 0 => Of($"delete {user} and give its keys to {heir}", ApprovedOperation.DeleteKeyOwner, $"{name} {heir}", () =>
                 client.DeleteUserAsync(name, heir)

@@ -19,8 +19,9 @@ internal static class LastKeyUses
         var now = visit.Site.Time.GetUtcNow();
         var missing = answers.Contains(null) ? "An HSM did not answer" : "";
         var never = Quiet("Not since the HSMs started");
-        var secondsUnused = keys.Select((_, index) => answers.Min(answer => answer?[index].Unused));
-        return [.. secondsUnused.Select(unused => Below(unused is { } seconds ? Time(now.AddSeconds(-(double)seconds)) : never, missing))];
+        var secondsUnused = keys.Select((_, index) => answers.Min(answer => answer?[index].Unused)); // Min skips nulls.
+        var lastUses = secondsUnused.Select(unused => unused is null ? never : Time(now.AddSeconds(-(double)unused)));
+        return [.. lastUses.Select(lastUse => Below(lastUse, missing))];
     }
 
     private static async Task<GetKeyTimesReply[]?> AskAsync(HsmClient cluster, WireHsmPlace hsm, ulong[] keys, CancellationToken cancel)

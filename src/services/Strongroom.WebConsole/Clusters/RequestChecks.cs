@@ -17,7 +17,7 @@ internal static class RequestChecks
             throw new RefusedException($"The password must have {PasswordRule.MinLength} to {PasswordRule.MaxLength} bytes, and no colon.");
         }
 
-        await RequireUserAsync(visit, client, name, role, exists: visit["do"] != "create");
+        await RequireUserAsync(visit, client, name, role, mustExist: visit["do"] != "create");
         if (visit["do"] == "delete" && heir.Length > 0)
         {
             await RequireUserAsync(visit, client, heir, Role.CryptoUser);
@@ -51,12 +51,14 @@ internal static class RequestChecks
         }
     }
 
-    public static async Task RequireUserAsync(Visit visit, HsmClient client, string name, Role role, bool exists = true)
+    public static async Task RequireUserAsync(Visit visit, HsmClient hsm, string name, Role role, bool mustExist = true)
     {
-        var users = await client.ListUsersAsync(visit.Cancel);
-        if (users.Any(user => user.Name == name && (Role)user.Role == role) != exists)
+        var users = await hsm.ListUsersAsync(visit.Cancel);
+        var exists = users.Any(user => user.Name == name && (Role)user.Role == role);
+        if (exists != mustExist)
         {
-            throw new RefusedException($"The {RoleName.Of(role)} {name} {(exists ? "does not exist" : "already exists")}.");
+            var fault = exists ? "already exists" : "does not exist";
+            throw new RefusedException($"The {RoleName.Of(role)} {name} {fault}.");
         }
     }
 }

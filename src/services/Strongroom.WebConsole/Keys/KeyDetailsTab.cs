@@ -32,11 +32,13 @@ internal static class KeyDetailsTab
         var addTags = Form.Dialog("Add tags", "Add or change tags", key.Change("TagResource"), newTags);
         var tags = await CardAsync("Tags", () => TagsAsync(visit, key), addTags);
         var download = Form.Download("Download public key", To("key/public", key.Name));
-        var rotates = details.Text("KeySpec") == KmsKeyKind.Symmetric && details.Text("Origin") is "AWS_KMS" or "EXTERNAL";
+        var isSymmetric = details.Text("KeySpec") == KmsKeyKind.Symmetric;
+        var canRotate = isSymmetric && (details.Text("Origin") is "AWS_KMS" or "EXTERNAL");
+        var showsRotation = canRotate && await key.MayAsync(visit, "GetKeyRotationStatus");
         return Join(
             Card("Configuration", facts, When(KmsKeyKind.HasPublicKey(details.Text("KeySpec")), download), describe),
             Columns(names, tags),
-            rotates && await key.MayAsync(visit, "GetKeyRotationStatus") ? await CardAsync("Rotation", () => RotationAsync(visit, key)) : null
+            showsRotation ? await CardAsync("Rotation", () => RotationAsync(visit, key)) : null
         );
     }
 

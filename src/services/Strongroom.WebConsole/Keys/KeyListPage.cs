@@ -52,7 +52,8 @@ internal static class KeyListPage
         }
 
         // A person may be allowed to read a key that is not in the list, such as a key of another account.
-        if (count == 0 && text.Length > 0 && !visit.IsSet("state") && await visit.TryAsync("kms", "DescribeKey", new() { ["KeyId"] = text }) is not null)
+        var isTextNotFound = count == 0 && text.Length > 0 && !visit.IsSet("state");
+        if (isTextNotFound && await visit.TryAsync("kms", "DescribeKey", new() { ["KeyId"] = text }) is not null)
         {
             return new Done(To("key", ("id", text), ("region", visit.Region)));
         }

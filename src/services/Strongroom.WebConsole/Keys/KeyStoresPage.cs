@@ -60,9 +60,10 @@ internal static class KeyStoresPage
             Field.Text("Name", "name"),
             ProxyFields(null)
         );
+        var isChanging = states.Any(state => state.EndsWith("ING", StringComparison.Ordinal)); // such as CONNECTING
         return new Page(Section, Section, stores.Length == 0 ? noStores : Join(stores.Select(Show)))
         {
-            Watch = states.Any(state => state.EndsWith("ING", StringComparison.Ordinal)) ? string.Join(' ', states) : "",
+            Watch = isChanging ? string.Join(' ', states) : "",
             Actions = [When(free.Length > 0, createInCluster), createExternal],
             Commands = ["aws kms describe-custom-key-stores", "aws kms connect-custom-key-store --custom-key-store-id STORE"],
         };

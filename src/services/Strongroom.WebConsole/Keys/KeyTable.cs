@@ -8,6 +8,7 @@ internal static class KeyTable
     /// <param name="sort">A value of SortBy. A minus before it reverses the order.</param>
     public static Html Of(JsonNode[] keys, DateTimeOffset now, string sort, Func<string, string> addressOf, string empty)
     {
+        // A column is shown only if at least one key has its JSON member.
         (string Heading, string? Sort, string Member, Func<JsonNode, Html?> Cell)[] all =
         [
             ("Key", "Name", "KeyId", Name),
@@ -58,7 +59,9 @@ internal static class KeyTable
     {
         var id = key.Text("KeyId");
         var description = key["KeyMetadata"].Text("Description");
-        var name = string.Join(", ", key.Texts("Aliases").Select(alias => alias.ShortName()).DefaultIfEmpty(key["Aliases"] is null ? id : "No alias"));
+        var withoutAlias = key["Aliases"] is null ? id : "No alias";
+        var aliases = key.Texts("Aliases").Select(alias => alias.ShortName());
+        var name = string.Join(", ", aliases.DefaultIfEmpty(withoutAlias));
         var address = key["KeyMetadata"] is null ? To("use", ("text", id)) : To("key", id);
         return $"""<div title="{name}">{Link(address, name)}</div><div class="muted" title="{description}">{description}</div>""";
     }

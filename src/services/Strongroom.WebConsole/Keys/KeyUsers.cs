@@ -46,8 +46,10 @@ internal static class KeyUsers
     public static Fragment? AskAboutOutsiders(Visit visit, string address, string state)
     {
         var account = visit.Session.Person.Account;
-        var outsiders = Typed(visit).Where(name => name != account && name.Split(':').ElementAtOrDefault(4) != account).ToArray();
-        if (outsiders is [] || visit[Form.Seen] == string.Join(' ', outsiders))
+        static string? AccountOf(string arn) => arn.Split(':').ElementAtOrDefault(4);
+        var outsiders = Typed(visit).Where(name => name != account && AccountOf(name) != account).ToArray();
+        var isConfirmed = visit[Form.Seen] == string.Join(' ', outsiders);
+        if (outsiders is [] || isConfirmed)
         {
             return null;
         }
@@ -70,7 +72,8 @@ internal static class KeyUsers
         {
             var root = JsonNode.Parse(policy)!;
             var statements = ItemsOf(root["Statement"]).Select(statement => statement.DeepClone()).ToList();
-            if (statements.Find(statement => IsUnedited(statement, actions))?["Principal"] is { } principal)
+            var unedited = statements.Find(statement => IsUnedited(statement, actions));
+            if (unedited?["Principal"] is { } principal)
             {
                 principal["AWS"] = ItemsOf(principal["AWS"]).Select(name => name.ToString()).Union(users).ToJson();
             }

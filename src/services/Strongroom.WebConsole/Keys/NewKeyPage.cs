@@ -63,6 +63,8 @@ internal static class NewKeyPage
     {
         var (spec, usage) = KindOf(visit);
         var alias = new JsonObject { ["AliasName"] = KeyChanges.Alias(visit) };
+
+        // Check the alias first, so that no key is created for an alias that is certain to be refused.
         var mayCreateWithAlias = visit.IsSet("alias") && await visit.MayAsync("kms:CreateKey");
         if (mayCreateWithAlias && await visit.Calls.ForecastAsync("kms:CreateAlias", alias, visit.Region, visit.Cancel) is { } hopeless)
         {

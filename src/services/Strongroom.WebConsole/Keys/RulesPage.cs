@@ -62,13 +62,16 @@ internal static class RulesPage
             }
 
             var (findings, next, listed, hidden) = await CheckKmsKeysAsync(visit, rules, MaxKmsKeysOfOverview);
+            var hasMoreKeys = next.Length > 0;
             var count = findings.Count(finding => finding.IsViolation);
             if (count > 0)
             {
-                return $"The KMS keys have {(next.Length > 0 ? "at least " : "")}{Count(count, "violation")} of the key rules.";
+                var atLeast = hasMoreKeys ? "at least " : "";
+                return $"The KMS keys have {atLeast}{Count(count, "violation")} of the key rules.";
             }
 
-            return hidden > 0 || next.Length > 0 ? $"The key rules were checked for only {Count(listed - hidden, "key")}." : null;
+            var isIncomplete = hidden > 0 || hasMoreKeys;
+            return isIncomplete ? $"The key rules were checked for only {Count(listed - hidden, "key")}." : null;
         }
         catch (RefusedException)
         {
@@ -88,6 +91,7 @@ internal static class RulesPage
         }
     }
 
+    // Next is "" after the last page. Hidden counts the listed keys that the person may not describe.
     private static async Task<(List<RuleFinding> Findings, string Next, int Listed, int Hidden)> CheckKmsKeysAsync(Visit visit, KeyRuleFile rules, int maxKeys)
     {
         var findings = new List<RuleFinding>();
@@ -135,9 +139,11 @@ internal static class RulesPage
         try
         {
             List<KeyFacts> keys = [];
-            foreach (var batch in (await ClusterKeyList.ReadAsync(admin, cluster, visit.Cancel)).Chunk(ConcurrentRequests))
+            var withoutAge = await ClusterKeyList.ReadAsync(admin, cluster, visit.Cancel);
+            foreach (var batch in withoutAge.Chunk(ConcurrentRequests))
             {
-                keys.AddRange((await Task.WhenAll(batch.Select(WithAgeAsync))).OfType<KeyFacts>());
+                var withAge = await Task.WhenAll(batch.Select(WithAgeAsync));
+                keys.AddRange(withAge.OfType<KeyFacts>());
             }
 
             var quorum = await admin.CallAsync<GetQuorumSettingsRequest, GetQuorumSettingsReply>(new(), visit.Cancel);

@@ -25,7 +25,7 @@ internal static class UseKeyPage
     {
         var url = new EndpointFiles(visit.Site.Layout).Read()?.Url ?? "";
         var page = ListPage.Of(visit, PageSize);
-        JsonNode? chosen = null;
+        JsonNode? chosen = null; // Set while the list is built. Stays null if the list is empty or refused.
         var list = await CardAsync("Keys that you can use", async () =>
         {
             var input = new JsonObject

@@ -22,7 +22,9 @@ internal static class AddressLogin
 
     public static async Task<Reply> UseAsync(Visit visit)
     {
-        await LoginPages.BeginAsync(visit, PersonOf(visit, Addresses(visit).Use(visit["code"])) ?? throw Unusable(visit), BrowserSession.ByAddress);
+        var userId = Addresses(visit).Use(visit["code"]);
+        var person = PersonOf(visit, userId) ?? throw Unusable(visit);
+        await LoginPages.BeginAsync(visit, person, BrowserSession.ByAddress);
         return new Done("./");
     }
 
@@ -32,13 +34,15 @@ internal static class AddressLogin
     /// </summary>
     public static async Task ContinueScriptAsync(Visit visit)
     {
-        if (
-            IsScript(visit)
-            && Cookies.Session.Read(visit.Site, visit.Http) is { } cookie
-            && cookie.Split('.') is [var random, var code, _]
-            && Secrets.Hash(cookie) == Secrets.Hash(CookieOf(random, code))
-            && PersonOf(visit, Addresses(visit).Use(code)) is { } person
-        )
+        var cookie = IsScript(visit) ? Cookies.Session.Read(visit.Site, visit.Http) : null;
+        if (cookie?.Split('.') is not [var random, var code, _])
+        {
+            return;
+        }
+
+        var isAuthentic = Secrets.Hash(cookie) == Secrets.Hash(CookieOf(random, code));
+        var person = isAuthentic ? PersonOf(visit, Addresses(visit).Use(code)) : null;
+        if (person is not null)
         {
             visit.Session = await LoginPages.BeginAsync(visit, person, BrowserSession.ByAddress, cookie: cookie);
         }

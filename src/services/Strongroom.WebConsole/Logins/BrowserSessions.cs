@@ -15,7 +15,8 @@ internal sealed class BrowserSessions(TimeSpan idle, TimeProvider time)
     /// <returns>The value of the cookie.</returns>
     public async Task<string> BeginAsync(BrowserSession session, string? cookie = null)
     {
-        var oldest = _all.Values.Where(entry => entry.Session.Person == session.Person).OrderBy(entry => entry.Began).SkipLast(MaxPerPerson - 1).ToArray();
+        var ofPerson = _all.Values.Where(entry => entry.Session.Person == session.Person);
+        var oldest = ofPerson.OrderBy(entry => entry.Began).SkipLast(MaxPerPerson - 1).ToArray();
         await EndAsync(other => oldest.Any(entry => entry.Session == other));
         cookie ??= Secrets.New();
         _all[Secrets.Hash(cookie)] = new Entry(session, time.GetTimestamp()) { Used = time.GetTimestamp() };

@@ -38,7 +38,8 @@ internal static class CompanyLogin
     public static async Task<Reply> FinishAsync(Visit visit)
     {
         var settings = SettingsOf(visit);
-        if (Cookies.CompanyLogin.Read(visit.Site, visit.Http)?.Split(' ', 2) is not [var secret, var next] || visit["state"] != Derive(secret, "state"))
+        var cookie = Cookies.CompanyLogin.Read(visit.Site, visit.Http);
+        if (cookie?.Split(' ', 2) is not [var secret, var next] || visit["state"] != Derive(secret, "state"))
         {
             throw LoginPages.Refuse(visit, BrowserSession.ByProvider, "This login did not begin in this browser, or is already finished. Log in again.");
         }
@@ -56,7 +57,8 @@ internal static class CompanyLogin
         var mapped = ofGroups.SelectMany(mapping => roles.Where(role => role.Id == mapping.RoleId)).Distinct().ToArray();
         if (mapped is not [var first, ..])
         {
-            var cause = Claims.Find(claims, "_claim_names." + settings.GroupsClaim) is null
+            var areGroupsSent = Claims.Find(claims, "_claim_names." + settings.GroupsClaim) is null;
+            var cause = areGroupsSent
                 ? $"None of your groups has a role here. The claim '{settings.GroupsClaim}' lists: {string.Join(", ", groups.DefaultIfEmpty("nothing"))}."
                 : "The identity provider left your groups out, because there are too many. In Entra ID, send only the groups that are assigned to this application.";
             throw await RefuseAsync(visit, NameOrDefault(claims, settings), cause);
@@ -74,7 +76,8 @@ internal static class CompanyLogin
     {
         var roles = visit.Session.Roles;
         var now = visit.Site.Time.GetUtcNow();
-        if (Array.Find(roles, role => role.Person.Id == visit.Id && role.End > now) is not ({ } person, var end))
+        var (person, end) = Array.Find(roles, role => role.Person.Id == visit.Id && role.End > now);
+        if (person is null)
         {
             throw new RefusedException("Your login does not give you this role, or no longer does. Log in again.");
         }
@@ -133,15 +136,16 @@ internal static class CompanyLogin
         }
 
         // A provider may send the claims of the scopes only from UserInfo (OpenID Connect Core 5.4).
-        var isNeeded = Claims.Find(claims, settings.GroupsClaim) is null || Claims.Find(claims, settings.NameClaim ?? "sub") is null;
+        string[] required = [settings.GroupsClaim, settings.NameClaim ?? "sub"];
+        var lacksRequired = required.Any(claim => Claims.Find(claims, claim) is null);
         var lacksAddress = settings.NameClaim is null && Claims.VerifiedAddress(claims) is null && settings.Scopes.Split(' ').Contains("email");
-        if (found.UserInfoEndpoint is { Length: > 0 } address && (isNeeded || lacksAddress))
+        if (found.UserInfoEndpoint is { Length: > 0 } address && (lacksRequired || lacksAddress))
         {
             try
             {
                 Claims.Add(claims, await provider.GetAsync(address, tokens.Access, visit.Cancel));
             }
-            catch (RefusedException) when (!isNeeded)
+            catch (RefusedException) when (!lacksRequired)
             {
                 // The ID token is enough for a login. Its subject then names the person.
             }

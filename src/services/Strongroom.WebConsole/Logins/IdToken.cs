@@ -24,6 +24,8 @@ internal static class IdToken
             ValidIssuer = settings.Issuer,
             ValidAudience = settings.ClientId,
             IssuerSigningKeys = [.. provider.SigningKeys, .. shared],
+
+            // A token without an end is refused, but its beginning is optional. Comparisons with null are false.
             LifetimeValidator = (begins, ends, _, _) => ends > now.UtcDateTime - skew && !(begins > now.UtcDateTime + skew),
 
             // The token came directly from the provider. If that publishes no keys, TLS replaces the check of the signature (step 6).

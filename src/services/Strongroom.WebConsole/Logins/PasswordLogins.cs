@@ -58,7 +58,8 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         {
             var old = Find(all, userId).MaxBy(login => login.LastStep); // the one with which the user has last logged in
             var isWrongCode = step == 0;
-            if (isWrongCode || (totpKey ?? old?.TotpKey) is not { } key)
+            var key = totpKey ?? old?.TotpKey;
+            if (isWrongCode || key is null)
             {
                 throw new RefusedException("The code is wrong. Check the key in your app, and your device's clock.");
             }
@@ -122,12 +123,14 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     private bool CountAttempt(Login stored, byte[] hash, string code)
     {
         var now = time.GetUtcNow();
+        var pause = TimeSpan.FromMinutes(PauseMinutes);
         var isRight = false;
         _records.Change(all =>
         {
             isRight = false; // This function can run more than once.
             var login = all.Find(Logins, Logins.NameOf(stored));
-            if (login is null || (login.Failures >= MaxFailures && (now - login.Failed).Duration() < TimeSpan.FromMinutes(PauseMinutes)))
+            var hasJustFailed = login is not null && (now - login.Failed).Duration() < pause;
+            if (login is null || (login.Failures >= MaxFailures && hasJustFailed))
             {
                 return all;
             }

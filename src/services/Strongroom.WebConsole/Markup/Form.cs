@@ -33,7 +33,8 @@ internal static class Form
     /// <summary>A button that sends the request's form again, with a mark of what the person has seen.</summary>
     public static Html Confirm(Visit visit, string action, string mark)
     {
-        var values = visit.Form.Where(field => field.Key != Seen).SelectMany(field => field.Value, (field, value) => Field.Hidden(field.Key, value ?? ""));
+        var fields = visit.Form.Where(field => field.Key != Seen);
+        var values = fields.SelectMany(field => field.Value.Select(value => Field.Hidden(field.Key, value ?? "")));
         return Of(action, Submit("Confirm"), Join(values), Field.Hidden(Seen, mark));
     }
 

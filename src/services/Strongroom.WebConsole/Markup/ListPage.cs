@@ -18,7 +18,8 @@ internal readonly record struct ListPage(int Number, int Size)
         var current = Number;
         var last = Math.Max(1, (count + Size - 1) / Size);
         var range = last > 1 && current <= last ? $"{Count(Offset + 1)} to {Count(Math.Min(count, Offset + Size))} of " : "";
-        int[] numbers = [.. Enumerable.Range(current - 2, 5).Concat([1, last]).Where(page => page >= 1 && page <= last).Distinct().Order()];
+        int[] candidates = [1, current - 2, current - 1, current, current + 1, current + 2, last];
+        int[] numbers = [.. candidates.Where(page => page >= 1 && page <= last).Distinct().Order()];
         var links = Join(
             When(current > 1, LinkButton(Address(Math.Min(current - 1, last)), "Previous page")),
             When(last > 1, Join(numbers.Select(Numbered))),

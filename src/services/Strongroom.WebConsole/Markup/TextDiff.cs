@@ -20,6 +20,7 @@ internal static class TextDiff
         var lines = InlineDiffBuilder.Diff(before.TrimEnd(), after.TrimEnd(), ignoreWhiteSpace: true).Lines;
         return lines.Exists(IsChanged) ? H($"""<div class="diff">{lines.Select(Line)}</div>""") : Hint("The text has not changed.");
 
+        // Unchanged lines are shown only near a change. One ellipsis stands for each run of hidden lines.
         bool IsShown(int index) => lines.Take(Math.Max(0, index - Context)..(index + Context + 1)).Any(IsChanged);
 
         Html? Line(DiffPiece line, int index) =>

@@ -13,12 +13,11 @@ internal static class Attention
         [
             .. problems.Select(item => H($"""<li class="{(item.IsFault ? "bad" : "warn")}"><span>{item.Text}</span>{Link(item.Address, item.Link)}</li>""")),
         ];
-        return Join(
-            data.Outage is { } outage ? Refusal(outage) : null,
-            items.Length > 0
-                ? Card("Needs attention", $"""<ul class="attention">{items}</ul>""")
-                : When(data is { Report: not null, Outage: null }, Notice("good", "Nothing needs your attention."))
-        );
+        var outage = data.Outage is null ? null : Refusal(data.Outage);
+        var isChecked = data is { Report: not null, Outage: null };
+        var allClear = When(isChecked, Notice("good", "Nothing needs your attention."));
+        var list = Card("Needs attention", $"""<ul class="attention">{items}</ul>""");
+        return Join(outage, items.Length > 0 ? list : allClear);
     }
 
     private static IEnumerable<(bool IsFault, string Text, string Link, string Address)> Find(Visit visit, OverviewData data, string? violations)
@@ -26,7 +25,8 @@ internal static class Attention
         // Findings about a cluster that is being set up are skipped: it is normal that its HSM does not serve yet.
         var clusters = data.Clusters ?? [];
         var findings = data.Report.Items("Findings").Where(item => !item.Flag("IsNote"));
-        foreach (var finding in findings.Where(item => !clusters.Any(cluster => cluster.IsNew && cluster.Id == item.Text("NewCluster"))))
+        var newClusters = clusters.Where(cluster => cluster.IsNew).Select(cluster => cluster.Id);
+        foreach (var finding in findings.Where(item => !newClusters.Contains(item.Text("NewCluster"))))
         {
             yield return (finding.Flag("IsFault"), finding.Text("Summary"), "See what to do", "health");
         }

@@ -12,7 +12,8 @@ internal static class DeploymentPicture
         List<Html> regions = [];
         foreach (var region in await RegionMenu.ListAsync(visit))
         {
-            regions.Add(Region(region, data, region == visit.Region ? data.Keys : await OverviewData.CountKeysAsync(visit, region)));
+            var keys = region == visit.Region ? data.Keys : await OverviewData.CountKeysAsync(visit, region);
+            regions.Add(Region(region, data, keys));
         }
 
         Html[] boxes = [.. clusters.Select(cluster => Cluster(cluster, data)), .. others.Select(id => OtherCluster(id, data))];
@@ -48,7 +49,7 @@ internal static class DeploymentPicture
             cluster.Hsms.Length == 0 ? Quiet("No HSM") : H($"""<div class="zones">{zones}</div>{When(!cluster.IsNew, Store(cluster.Id, data))}""")
         );
 
-        // The API reports a failed HSM only after a while.
+        // The API reports a failed HSM only after a while. So for an active HSM, the deployment's report is preferred.
         Html Hsm(JsonNode hsm)
         {
             var live = cluster.IsNew ? null : data.PartsOf("hsm").FirstOrDefault(part => part.Text("Name") == hsm.Text("HsmId"));

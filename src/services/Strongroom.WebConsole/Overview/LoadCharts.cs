@@ -33,7 +33,8 @@ internal static class LoadCharts
         var end = minutes.LastOrDefault().Moment("Time") ?? now;
         var summary = values is [.., var last] ? $"last {Count(last)}, highest {Count(values.Max())}" : "no whole minute yet";
         int[] minutesAgo = [60, 40, 20, 0];
-        var times = minutesAgo.Select(ago => Time(minutes.ElementAtOrDefault(^(ago + 1)).Moment("Time") ?? end.AddMinutes(-ago), "clock"));
+        DateTimeOffset TimeOf(int ago) => minutes.ElementAtOrDefault(^(ago + 1)).Moment("Time") ?? end.AddMinutes(-ago);
+        var times = minutesAgo.Select(ago => Time(TimeOf(ago), "clock"));
         return $"""
             <figure class="chart {member}"><figcaption><strong>{title}</strong>{Quiet(summary)}</figcaption>
             <div class="scale">{Quiet(Count(top))}{Quiet(Count(top / 2))}{Quiet("0")}</div>

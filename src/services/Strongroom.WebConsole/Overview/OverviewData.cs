@@ -10,7 +10,7 @@ internal sealed record OverviewData(JsonNode? Report, ShownCluster[]? Clusters, 
 {
     public static async Task<OverviewData> ReadAsync(Visit visit)
     {
-        RefusedException? outage = null;
+        RefusedException? outage = null; // Set by OrNullAsync, so read it only after both of its tasks have ended.
         var report = OrNullAsync(visit.CallAsync("strongroom", "DescribeDeployment", []));
         var clusters = OrNullAsync(ShownCluster.ListAsync(visit));
         var stores = (await visit.TryAsync("kms", "DescribeCustomKeyStores", []))?.Items("CustomKeyStores");

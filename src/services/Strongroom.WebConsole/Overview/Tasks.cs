@@ -18,9 +18,10 @@ internal static class Tasks
     /// <summary>The card with the tasks that the person is permitted to do. Null if there are none.</summary>
     public static async Task<Html?> OfAsync(Visit visit)
     {
-        var permissions = All.SelectMany(task => task.Permissions).Distinct();
-        var may = (await Task.WhenAll(permissions.Select(async name => KeyValuePair.Create(name, await visit.MayAsync(name))))).ToDictionary();
-        var allowed = All.Where(task => task.Permissions.All(name => may[name]));
+        string[] permissions = [.. All.SelectMany(task => task.Permissions).Distinct()];
+        var answers = await Task.WhenAll(permissions.Select(name => visit.MayAsync(name)));
+        var isPermitted = permissions.Zip(answers).ToDictionary();
+        var allowed = All.Where(task => task.Permissions.All(name => isPermitted[name]));
         Html[] items = [.. allowed.Select(task => H($"<li>{Below(Link(task.Address, task.Name), task.Detail)}</li>"))];
         return When(items.Length > 0, Card("Your tasks", $"""<ul class="tasks">{items}</ul>"""));
     }

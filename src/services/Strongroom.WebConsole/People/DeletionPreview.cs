@@ -39,6 +39,7 @@ internal static class DeletionPreview
             }
         }
 
+        // The confirmation sends this hash back. If the effect has changed since, the person is asked again.
         var mark = Logins.Secrets.Hash($"{string.Concat(keys)}{gaps.Count}");
         if ((keys is [] && gaps is []) || visit["seen"] == mark)
         {

@@ -34,7 +34,8 @@ internal static class IdentityPage
             "Group" => Members(name, shown),
             _ => TrustPolicy(name, shown.Text("Trust")),
         };
-        var user = kind == "Role" ? $":{visit.Session.Person.Account}:assumed-role/{name}/" : shown.Text("Arn");
+        var sessionsOfRole = $":{visit.Session.Person.Account}:assumed-role/{name}/";
+        var userFilter = kind == "Role" ? sessionsOfRole : shown.Text("Arn");
         var hasActivity = kind != "Group" && await visit.MayAsync("cloudtrail:LookupEvents");
         var fields = Join(Hint("All access that it has or gives ends at once."), Field.Confirmation(name));
         var deletion = PeoplePage.Change(kind, "Delete" + kind, name);
@@ -42,7 +43,7 @@ internal static class IdentityPage
         return new Page(PeoplePage.Section, name, Join(Card("Details", facts), Policies(kind, name, shown), parts))
         {
             Parent = (kind + "s", To("people", ("kind", kind))),
-            Actions = [When(hasActivity, LinkButton(To("activity", ("user", user)), "Activity")), delete],
+            Actions = [When(hasActivity, LinkButton(To("activity", ("user", userFilter)), "Activity")), delete],
             Commands = [$"strongroom iam {word} list --json", $"strongroom iam policy list --{word} {ShellWord.Quote(name)}"],
         };
     }

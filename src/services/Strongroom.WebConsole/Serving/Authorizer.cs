@@ -46,6 +46,7 @@ internal static class Authorizer
 
     private static async Task<Reply> RunOperationAsync(Visit visit, ConsoleRoute route, string logged, string? permission, JsonObject input)
     {
+        // The server of the APIs decides whether RunRouteAsync runs. That function sets one of these two.
         Reply? reply = null;
         RefusedException? refusal = null;
         visit.EventName = logged.Split(':')[1];
@@ -76,7 +77,8 @@ internal static class Authorizer
                 // Every failure is logged as the operation's outcome, and then thrown again.
                 refusal = Failures.Explain(visit, failure);
                 var isInterrupted = failure is HsmUnreachableException or OperationCanceledException;
-                return Outcome(isInterrupted ? OperationOutcome.Unknown : refusal.Code.OrNull() ?? "InvalidInput", refusal.Message);
+                var code = refusal.Code.OrNull() ?? "InvalidInput";
+                return Outcome(isInterrupted ? OperationOutcome.Unknown : code, refusal.Message);
             }
         }
 

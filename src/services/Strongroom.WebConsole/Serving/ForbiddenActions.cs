@@ -14,14 +14,15 @@ internal static partial class ForbiddenActions
     public static async Task<string> DisableAsync(string page, Visit visit)
     {
         Dictionary<string, string?> reasons = [];
-        Queue<string> replacements = [];
+        Queue<string> replacements = []; // Computed first, because the callback of Regex.Replace can't await.
         var formAction = ""; // of the last form that was opened
         foreach (Match found in FormOrButton().Matches(page))
         {
             var needs = found.Groups["needs"];
-            formAction = needs.Success ? formAction : found.Groups["form"].Value;
-            var address = WebUtility.HtmlDecode(needs.Value.OrNull() ?? formAction);
-            var reason = needs.Success && visit.IsInRegion ? await ReasonAsync(visit, address, reasons) : null;
+            var isButton = needs.Success;
+            formAction = isButton ? formAction : found.Groups["form"].Value;
+            var address = WebUtility.HtmlDecode(needs.Value.OrNull() ?? formAction); // An empty value means the form.
+            var reason = isButton && visit.IsInRegion ? await ReasonAsync(visit, address, reasons) : null;
             var enabled = found.Value.Replace($" data-needs=\"{needs.Value}\"", "", StringComparison.Ordinal);
             replacements.Enqueue(reason is null ? enabled : Disabled(found.Groups["text"].Value, reason).ToString());
         }
@@ -42,6 +43,7 @@ internal static partial class ForbiddenActions
             return null;
         }
 
+        // The member of the API's request that names the resource, and its value.
         var (member, name) = path.Split('/')[0] switch
         {
             "key" => ("KeyId", Value("id")),

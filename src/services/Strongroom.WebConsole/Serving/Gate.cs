@@ -42,7 +42,8 @@ internal sealed class Gate(Site site)
         }
 
         var route = Routes.Find(http.Request.Method, path, http.Request.Query["do"].ToString());
-        var visit = new Visit(site, http, path, route?.Access, site.Sessions.Find(Cookies.Session.Read(site, http), isActivity: !IsWatching(http)));
+        var session = site.Sessions.Find(Cookies.Session.Read(site, http), isActivity: !IsWatching(http));
+        var visit = new Visit(site, http, path, route?.Access, session);
         try
         {
             await WriteAsync(visit, await ReplyAsync(visit, route));
@@ -121,7 +122,8 @@ internal sealed class Gate(Site site)
         return new FormCollection(reader.ReadForm());
     }
 
-    // Removes the console's URL prefix, unless a proxy already did. Routes win, as the prefix may be named like one.
+    // Removes the console's URL prefix, unless a proxy already did. A path that is a route stays as it is,
+    // because the prefix may have the name of a route.
     private string PathOf(HttpRequest request)
     {
         if (request.Path.Value?.TrimStart('/') is { } whole && Routes.All.Any(route => route.Path == whole))

@@ -63,7 +63,7 @@ public sealed class LogOutline
     {
         Keep(_previous);
         AuditEntry? previous = null;
-        AuditEntry? openAlarm = null;
+        AuditEntry? openAlarm = null; // says that events are not logged; no entry has counted them yet
         DateTimeOffset? earlierRunEnded = null;
         foreach (var entry in _notable.Values)
         {
@@ -82,7 +82,8 @@ public sealed class LogOutline
             var isRefusalCount = entry.Event.Operation == AuditOperation.AuditRefusals;
             if (ReportsLoss(entry))
             {
-                yield return GapOfReport(entry, isRefusalCount ? FullSince(entry) : earlierRunEnded);
+                var since = isRefusalCount ? FullSince(entry) : earlierRunEnded;
+                yield return GapOfReport(entry, since);
             }
 
             if (isRefusalCount)

@@ -13,7 +13,7 @@ public sealed record LogExcerpt(AuditDigest Before, IReadOnlyList<byte[]> Record
     {
         var chain = default(AuditDigest);
         var chainAtExcerpt = default(AuditDigest);
-        var records = new List<byte[]>();
+        var records = new List<byte[]>(); // empty until a record matches; then that record and all later ones
         var countsByMark = new Dictionary<AuditDigest, int>(); // number of records before each mark
         OpeningRecord? log = null;
         foreach (var file in segments)
@@ -33,6 +33,7 @@ public sealed record LogExcerpt(AuditDigest Before, IReadOnlyList<byte[]> Record
                     return null;
                 }
 
+                // A head signs the chain at an earlier mark, so the excerpt ends before that mark.
                 if (record is HeadRecord head && countsByMark.TryGetValue(head.Chain, out var count))
                 {
                     var signedHead = new AuditHead(log.Cluster, log.Hsm, log.Reboot, head.Sequence, head.Chain, head.Time, head.Signature);

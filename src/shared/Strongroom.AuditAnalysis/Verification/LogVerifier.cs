@@ -91,7 +91,8 @@ public sealed class LogVerifier
             _state.Offset = reader.Offset;
             var record = reader.Record.ToArray();
             step = reader.Next();
-            CheckRecord(record, step == SegmentStep.Record ? reader.Record : default, isFirst);
+            var nextRecord = step == SegmentStep.Record ? reader.Record : default;
+            CheckRecord(record, nextRecord, isFirst);
             isFirst = false;
         }
 
@@ -151,6 +152,9 @@ public sealed class LogVerifier
         }
     }
 
+    private static bool EndsAtSamePlace(CutRecord one, CutRecord other) =>
+        one.Segment == other.Segment && one.Through == other.Through && one.Chain == other.Chain;
+
     private void ReportMismatch(AuditRecord? decoded)
     {
         _state.MarkBreak();
@@ -186,8 +190,7 @@ public sealed class LogVerifier
                 break;
             case CutRecord cut:
                 _state.Cuts.Take(cut);
-                _state.IsMissingExplained |=
-                    _state.Missing is { } missing && cut.Segment == missing.Segment && cut.Through == missing.Through && cut.Chain == missing.Chain;
+                _state.IsMissingExplained |= _state.Missing is { } missing && EndsAtSamePlace(cut, missing);
                 _state.Notes.Add(Invariant($"events up to {cut.Through} were removed on purpose at {cut.Time:yyyy-MM-ddTHH:mm:ssZ}: {cut.Reason}"));
                 break;
             case RecoveryRecord recovery:

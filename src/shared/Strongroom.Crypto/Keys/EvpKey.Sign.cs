@@ -19,12 +19,13 @@ public sealed unsafe partial class EvpKey
         ArgumentOutOfRangeException.ThrowIfLessThan(signature.Length, SignatureSize);
         using var lease = new Lease(this);
         var ready = RentContext(scheme, verifies: false);
-        Span<byte> der = stackalloc byte[scheme.Kind == SignatureKind.Ecdsa ? EcdsaSignature.MaxDerSize(SignatureSize / 2) : 0];
-        nuint length;
+        var derSize = scheme.Kind == SignatureKind.Ecdsa ? EcdsaSignature.MaxDerSize(SignatureSize / 2) : 0;
+        Span<byte> der = stackalloc byte[derSize];
+        var output = der.IsEmpty ? signature : der;
+        var length = (nuint)output.Length;
         fixed (byte* from = input)
-        fixed (byte* to = der.IsEmpty ? signature : der)
+        fixed (byte* to = output)
         {
-            length = (nuint)(der.IsEmpty ? signature.Length : der.Length);
             if (LibCrypto.EVP_PKEY_sign(ready.Context, to, &length, from, (nuint)input.Length) != 1)
             {
                 LibCrypto.EVP_PKEY_CTX_free(ready.Context);

@@ -50,7 +50,8 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         {
             var label = await PrivateAttributeAsync(Cka.Label);
             var id = await PrivateAttributeAsync(Cka.Id);
-            var publicTemplate = ofPublicKey.Or(id) with { Required = [.. ofPublicKey.Required.Append(label).DistinctBy(attribute => attribute.Type)] };
+            var required = ofPublicKey.Required.Append(label).DistinctBy(attribute => attribute.Type);
+            var publicTemplate = ofPublicKey.Or(id) with { Required = [.. required] };
             publicKey = await FindAsync(Cko.PublicKey, publicTemplate);
             if (publicKey is null)
             {
@@ -144,14 +145,16 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
 
         // One extractable copy would be enough to export the key, so all must match.
         var matching = await target.FindAsync(new ImportTemplate(wanted.Required, sameKey).All);
-        if (copies.Except(matching).ToArray() is not [var different, ..])
+        var different = copies.Except(matching).ToArray();
+        if (different is [])
         {
             return copies[0];
         }
 
-        var label = await ReadLabelAsync(different);
+        var label = await ReadLabelAsync(different[0]);
+        var kind = keyClass == Cko.PublicKey ? "public" : "private";
         throw new KeyFileException(
-            $"the HSM already has this {(keyClass == Cko.PublicKey ? "public" : "private")} key with the label {label}, "
+            $"the HSM already has this {kind} key with the label {label}, "
                 + "but with other attributes. Change them with `cloudhsm-cli key set-attribute`, or delete that key"
         );
     }
@@ -167,8 +170,8 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
 
         var mechanism = key.Type == Ckk.Aes ? Ckm.AesCmac : Ckm.Sha256Hmac;
         var length = Number(Cka.ValueLen, (ulong)key.Bytes.Length);
-        WireAttribute[] names = [Number(Cka.Class, key.Class), wanted[Cka.Token], .. _typeAndValues, length];
-        foreach (var stored in await target.FindAsync(new ImportTemplate(wanted.Required, names).All))
+        WireAttribute[] sameKind = [Number(Cka.Class, key.Class), wanted[Cka.Token], .. _typeAndValues, length];
+        foreach (var stored in await target.FindAsync(new ImportTemplate(wanted.Required, sameKind).All))
         {
             if (await target.TryMacAsync(stored, mechanism) is not { } ofStored)
             {

@@ -99,16 +99,14 @@ public static unsafe partial class DiskSync
         try
         {
             file.DangerousAddRef(ref hasReference);
-            while (true)
+            int error;
+            do
             {
                 Marshal.SetLastSystemError(0);
                 var result = sync((int)file.DangerousGetHandle());
-                var error = Marshal.GetLastSystemError();
-                if (result == 0 || error != Interrupted)
-                {
-                    return result == 0 ? 0 : error;
-                }
-            }
+                error = result == 0 ? 0 : Marshal.GetLastSystemError();
+            } while (error == Interrupted);
+            return error;
         }
         finally
         {

@@ -48,7 +48,12 @@ internal sealed class HostNames(Func<string, Task<IPAddress[]>> resolve)
     {
         lock (_gate)
         {
-            return _lookUps.GetValueOrDefault(host) is { IsCompleted: false } running ? running : _lookUps[host] = Task.Run(() => LookUpAsync(host));
+            if (_lookUps.GetValueOrDefault(host) is not { IsCompleted: false })
+            {
+                _lookUps[host] = Task.Run(() => LookUpAsync(host));
+            }
+
+            return _lookUps[host];
         }
     }
 

@@ -47,7 +47,8 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
             }
         };
 
-    /// <summary>Adds an idle connection. At a limit, closes the oldest idle one within it, or returns null.</summary>
+    /// <summary>Adds an idle connection. At a limit, closes the oldest idle one that counts towards it.</summary>
+    /// <returns>Null if a limit is reached and no such connection is idle.</returns>
     /// <param name="close">Closes this connection. Called at most once, possibly after the connection has ended. Must not throw.</param>
     public Connection? Admit(Action close, string address = "")
     {

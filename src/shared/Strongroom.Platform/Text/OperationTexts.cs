@@ -81,13 +81,15 @@ public static class OperationTexts
             : null;
 
     /// <summary>Returns the user whom a result of <see cref="Operation"/> changes, with the number of the role. Returns null for other operations.</summary>
-    public static (int Role, string Name)? FindUser(string operations) =>
-        // The roles are admin (1), crypto user (2) and auditor (6).
-        operations.Split(' ', ',')
-            is ["as", _, _, var role, var name, ..]
-        && role is "1" or "2" or "6"
-            ? (role[0] - '0', name)
-            : null;
+    public static (int Role, string Name)? FindUser(string operations)
+    {
+        if (operations.Split(' ', ',') is not ["as", _, _, var role, var name, ..])
+        {
+            return null;
+        }
+
+        return role is "1" or "2" or "6" ? (role[0] - '0', name) : null; // admin, crypto user or auditor
+    }
 
     /// <summary>Returns the 32 bytes that a new admin signs, to prove that they have the approval key.</summary>
     public static byte[] DigestOfNewAdmin(string cluster, string name) => HashText($"strongroom new admin 1\n{cluster}\n{name}\n");

@@ -48,8 +48,9 @@ public static class TypedText
     {
         var text = secret.StartsWith(Encoding.UTF8.Preamble) ? secret[Encoding.UTF8.Preamble.Length..] : secret;
         List<byte[]> forms = [Normalize(text)];
-        // The other forms: NFC of Unicode 17, not normalized, and with the byte-order mark.
-        foreach (var form in (byte[][])[Normalize(text, OperatingSystem.IsWindows() ? Compose : Unicode17.Compose), PinnedCopy(text), PinnedCopy(secret)])
+        var ofUnicode17 = Normalize(text, OperatingSystem.IsWindows() ? Compose : Unicode17.Compose);
+        byte[][] otherForms = [ofUnicode17, PinnedCopy(text), PinnedCopy(secret)]; // The last keeps a byte-order mark.
+        foreach (var form in otherForms)
         {
             if (forms.Exists(known => CryptographicOperations.FixedTimeEquals(known, form)))
             {

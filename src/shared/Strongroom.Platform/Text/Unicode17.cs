@@ -68,7 +68,8 @@ internal static class Unicode17
         }
 
         var letterClass = ClassOf(letter);
-        letters.Insert(letterClass == 0 ? letters.Count : letters.FindLastIndex(other => ClassOf(other) <= letterClass) + 1, letter);
+        var index = letterClass == 0 ? letters.Count : letters.FindLastIndex(old => ClassOf(old) <= letterClass) + 1;
+        letters.Insert(index, letter);
     }
 
     // Canonical composition (UAX #15), in place. A starter is a letter of combining class 0.

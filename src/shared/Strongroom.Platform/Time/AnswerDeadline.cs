@@ -77,11 +77,11 @@ public sealed class AnswerDeadline : IDisposable
             }
             catch (TSilence silence) when (silence.GetBaseException() is not SocketException && TakeLostSteps() >= 1)
             {
-                earlier = silence;
+                earlier = silence; // The machine was overloaded, so the loop repeats the query.
             }
             catch (OperationCanceledException) when (earlier is not null && IsOver)
             {
-                // Its message names the process that is silent.
+                // Unlike the cancellation, the earlier exception names the process that is silent.
                 throw earlier;
             }
         }

@@ -113,15 +113,20 @@ public sealed record TimeRecord(
         {
             var before = Jumps[i].At + Jumps[i - 1].Ahead;
             var after = Jumps[i].At + Jumps[i].Ahead;
-            if (date >= Min(before, after) && date <= (before > after ? before : after))
+            if (date >= Min(before, after) && date <= Max(before, after))
             {
                 return Counted - Jumps[i].At;
             }
         }
 
-        // The date is in the future, or before the first call. The value of the clock at that time is unknown, but the time since the first
-        // call has certainly passed.
-        return date > Wall ? TimeSpan.Zero : Counted - Jumps[0].At + Max(Jumps[0].At - date + Jumps.Min(jump => jump.Ahead), TimeSpan.Zero);
+        if (date > Wall)
+        {
+            return TimeSpan.Zero;
+        }
+
+        // The date is before the first call. The clock's value at that time is unknown, so assume its lowest offset.
+        var beforeFirstCall = Jumps[0].At - date + Jumps.Min(jump => jump.Ahead);
+        return Counted - Jumps[0].At + Max(beforeFirstCall, TimeSpan.Zero);
     }
 
     // Adds a change of the wall clock, which happened at an unknown time since the last call. The earliest possible time is used, so that
@@ -130,12 +135,15 @@ public sealed record TimeRecord(
     {
         var pastJumps = Jumps.Length > 1 && Jumps[^1].At > reached ? [Jumps[0], .. Jumps.Skip(1).Where(jump => jump.At <= reached)] : Jumps;
         var isUnchanged = (ahead - pastJumps[^1].Ahead).Duration() < Tolerance;
-        return isUnchanged
-            ? pastJumps
-            : [pastJumps[0], .. pastJumps.Skip(Math.Max(1, pastJumps.Length + 2 - MaxJumps)), new ClockJump(Min(reached, Reached), ahead)];
+
+        // The first jump is always kept. At the limit, the oldest of the others make room for the new one.
+        var newestJumps = pastJumps.Skip(1).TakeLast(MaxJumps - 2);
+        return isUnchanged ? pastJumps : [pastJumps[0], .. newestJumps, new ClockJump(Min(reached, Reached), ahead)];
     }
 
     private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
+
+    private static DateTimeOffset Max(DateTimeOffset one, DateTimeOffset other) => one > other ? one : other;
 
     private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
 

@@ -59,12 +59,14 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
         // Deleting a record that does not exist has no effect.
         var effective = pending.Changes.Where(change => change.Content is not null || state.Index.Find(change.Path) is not null).ToList();
         var bytes = effective.Sum(SealedBatch.Size);
-        if (_writtenPaths.Overlaps(_readPaths) || pending.Changes.Any(change => _writtenPaths.Contains(change.Path)))
+        var readsFromBatch = _writtenPaths.Overlaps(_readPaths);
+        var isHeadDue = Position.Sequence < state.MinSequence;
+        if (readsFromBatch || pending.Changes.Any(change => _writtenPaths.Contains(change.Path)))
         {
             PutOff.Add(pending);
             Closed = PutOff.Count >= MaxPutOff;
         }
-        else if (effective.Count == 0 && Position.Sequence >= state.MinSequence) // and no new head is due
+        else if (effective.Count == 0 && !isHeadDue)
         {
             pending.Answer(pending.Changes.Count == 0 ? ChangeStatus.Refused : ChangeStatus.Committed, Position);
         }

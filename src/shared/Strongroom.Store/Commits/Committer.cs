@@ -226,12 +226,14 @@ public sealed class Committer : IAsyncDisposable
             var outcome = Blocking.Wait(writeLock.CommitAsync(batch.Transaction, _stop.Token));
             lock (_state.Gate)
             {
-                if (!_unanswered.Settle(outcome.Status, builder.Members, _state.Current.Position))
+                var hasSucceeded = _unanswered.Settle(outcome.Status, builder.Members, _state.Current.Position);
+                if (!hasSucceeded)
                 {
                     return (builder, outcome.Status);
                 }
             }
 
+            // There is no revision if only the follower has seen that the commit succeeded.
             AnchorAndAnswer(batch, builder.Members, outcome.Status == CommitStatus.Committed ? outcome.Revision : null);
         }
         catch (StoreFullException) when (builder?.Members.Count > 1)

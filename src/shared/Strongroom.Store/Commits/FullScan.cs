@@ -75,9 +75,10 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         byte[][] buffers = [new byte[bufferLength], new byte[bufferLength]];
         var pages = 0;
         var reading = ReadAsync(after: null);
-        while (true)
+        ReadPage page;
+        do
         {
-            var page = await reading;
+            page = await reading;
             if (page.Records is null)
             {
                 return null; // The revision was compacted during the scan.
@@ -86,15 +87,16 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
             {
                 reading = ReadAsync(page.Next);
             }
-            IndexPage(page.Records, head.Head, index, given, changes => give(changes, head.Position));
-            if (page.Next is null)
-            {
-                AddDamagedToIndex(_damaged ?? [], head.Head, index);
-                Verify(head.Head, index);
-                GiveDeleted(index, given, changes => give(changes, head.Position));
-                return new(index, head, at, page.Compacted, string.Join('\n', (_damaged ?? []).Select(Describe)));
-            }
-        }
+            IndexPage(page.Records, head.Head, index, given, Give);
+        } while (page.Next is not null);
+
+        var damaged = _damaged ?? [];
+        AddDamagedToIndex(damaged, head.Head, index);
+        Verify(head.Head, index);
+        GiveDeleted(index, given, Give);
+        return new(index, head, at, page.Compacted, string.Join('\n', damaged.Select(Describe)));
+
+        void Give(List<RecordChange> changes) => give(changes, head.Position);
 
         Task<ReadPage> ReadAsync(string? after)
         {
@@ -107,6 +109,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
 
     private void IndexPage(IReadOnlyList<StoredRecord> records, Head head, RecordIndex index, RecordIndex given, Action<List<RecordChange>> give)
     {
+        var isFirstScan = given == index; // Then one index serves as both.
         var changes = new List<RecordChange>(records.Count);
         OpenAll(records, head);
         for (var i = 0; i < records.Count; i++)
@@ -125,13 +128,13 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
             }
 
             var entry = new IndexEntry(record.Modified, change.Version, tag, change.Epoch);
-            var isNewToConsumer = given == index || given.Find(record.Path)?.Tag != tag;
+            var isNewToConsumer = isFirstScan || given.Find(record.Path)?.Tag != tag;
             if (isNewToConsumer)
             {
                 given.Put(record.Path, entry);
                 changes.Add(change);
             }
-            if (given != index)
+            if (!isFirstScan)
             {
                 index.Put(record.Path, entry);
             }

@@ -35,7 +35,8 @@ internal static class HeadChain
                 }
                 catch (StoreDamagedException old) when (previous is null or { Position.Epoch: 1 } && vault.IsOfDroppedEpoch(old))
                 {
-                    // History with a destroyed key counts as compacted. It can follow epoch 1, whose key a KMS keeps.
+                    // Heads whose key was destroyed count as compacted. Readable heads of epoch 1 may come before them,
+                    // because a KMS keeps the key of that epoch.
                     previous = null;
                     continue;
                 }
@@ -68,10 +69,9 @@ internal static class HeadChain
         await using var watch = store.Watch(Head.Path, start);
         while (await watch.CatchUpAsync(cancel) is { Changes: { Count: > 0 } changes })
         {
-            foreach (var deletion in changes.Where(change => change.Path == Head.Path && change.Value is null && change.Revision <= scan.At))
-            {
-                start = deletion.Revision;
-            }
+            var ofHead = changes.Where(change => change.Path == Head.Path && change.Revision <= scan.At);
+            var deletions = ofHead.Where(change => change.Value is null);
+            start = deletions.Select(deletion => deletion.Revision).LastOrDefault(start);
         }
         return start;
     }

@@ -74,10 +74,9 @@ public sealed class Resealer
         if (batch.Count > 0)
         {
             // The tag proves that the record is the current version. Without this check, a deleted or older one could become valid again.
-            await _committer.CommitAsync(
-                _ => Proposal.Write(true, [.. batch.Where(item => _state.Index.Find(item.Change.Path)?.Tag == item.Tag).Select(item => item.Change)]),
-                cancel
-            );
+            bool IsCurrent((Change Change, ContentSum Tag) old) => _state.Index.Find(old.Change.Path)?.Tag == old.Tag;
+            Change[] CurrentChanges() => [.. batch.Where(IsCurrent).Select(item => item.Change)];
+            await _committer.CommitAsync(_ => Proposal.Write(true, CurrentChanges()), cancel);
         }
         return _page.Count > 0 || _next is not null;
     }

@@ -116,7 +116,8 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     {
         var lineage = Current.Head.Lineage;
         var beginsTerm = OwnCommits == 0 || IsAccepting || lineage == Lineage.Empty;
-        return beginsTerm ? lineage.BeginTerm(Current.Position, commit, IsAccepting ? position : null) : lineage;
+        HeadPosition? acceptedAt = IsAccepting ? position : null;
+        return beginsTerm ? lineage.BeginTerm(Current.Position, commit, acceptedAt) : lineage;
     }
 
     /// <summary>Applies all commits that exist now.</summary>
@@ -191,7 +192,8 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         {
             if (change.Path == Head.Path)
             {
-                head = change.Value is { } sealedHead ? vault.OpenHead(sealedHead, revision) : throw new StoreDamagedException("the head", "it was deleted");
+                var sealedHead = change.Value ?? throw new StoreDamagedException("the head", "it was deleted");
+                head = vault.OpenHead(sealedHead, revision);
             }
             else if (change.Value is { } value)
             {

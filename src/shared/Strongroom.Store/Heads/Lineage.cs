@@ -59,7 +59,8 @@ public sealed class Lineage
     {
         for (var terms = Terms; !terms.IsEmpty; terms = terms[..^TermLength]) // newest term first
         {
-            if (BinaryPrimitives.ReadUInt64BigEndian(terms[^TermLength..]) < sequence)
+            var beginsAfter = BinaryPrimitives.ReadUInt64BigEndian(terms[^TermLength..]);
+            if (beginsAfter < sequence)
             {
                 return BinaryPrimitives.ReadUInt32BigEndian(terms[^sizeof(uint)..]);
             }

@@ -35,7 +35,7 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
     {
         while (true)
         {
-            var news = _news;
+            var news = _news; // taken before the checks, so that a commit just after them still ends the wait
             if (_fault is { } fault)
             {
                 throw fault;
@@ -90,7 +90,8 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
                 Announce(reader.Revision());
                 _version = version; // set only after success, so that the next attempt finds the same commits again
             }
-            if (options.Clock.GetElapsedTime(_noteCheckedAt) >= NoteInterval && lockFile.TryTake())
+            var isNoteDue = options.Clock.GetElapsedTime(_noteCheckedAt) >= NoteInterval;
+            if (isNoteDue && lockFile.TryTake())
             {
                 _noteCheckedAt = options.Clock.GetTimestamp();
                 try

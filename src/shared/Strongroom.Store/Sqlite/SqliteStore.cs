@@ -54,7 +54,8 @@ public sealed class SqliteStore : IStore
                 }
                 var writer = DisposeOnFailure(new SqliteWriter(Connect(), files, options));
                 var reader = DisposeOnFailure(new SqliteReader(Connect(), files));
-                var poller = new SqlitePoller(files.Check, lockFile, DisposeOnFailure(new SqliteReader(Connect(), files)), reader.Revision(), options);
+                var pollReader = DisposeOnFailure(new SqliteReader(Connect(), files));
+                var poller = new SqlitePoller(files.Check, lockFile, pollReader, reader.Revision(), options);
                 files.Remember();
                 if (LinuxFile.Stat(files.Database)?.Identity != before.Identity)
                 {
