@@ -101,6 +101,7 @@ public sealed class CallerRights
         var roles = _identities!.Record.AllRoles().Where(role => role.Account == account).ToDictionary(role => role.Name);
         var namedSessions =
             from arn in named.Select(Partitions.Stored).Distinct()
+            // A session's ARN is arn:aws:sts::ACCOUNT:assumed-role/ROLE/SESSION.
             let parts = arn.Split(':', 6) is ["arn", _, "sts", "", var owner, var resource] && owner == account ? resource.Split('/') : []
             where parts is ["assumed-role", _, _] && roles.ContainsKey(parts[1])
             select (Sts.RoleSessions.CallerOf(roles[parts[1]], parts[2]), IsAnySession: false);

@@ -18,12 +18,15 @@ internal static class ListPage
     public static ListPage<T> Of<T>(IEnumerable<T> all, Func<T, string> order, AwsCall call, int most, bool descending = false)
     {
         var direction = descending ? -1 : 1;
-        var after = call.Input.OptionalText("NextToken") is { Length: > 0 } token
-            ? PageToken.Read(call, token) ?? throw Refusal.Invalid("Invalid NextToken.")
-            : null;
+        string? lastKey = null; // The last key of the previous page.
+        if (call.Input.OptionalText("NextToken") is { Length: > 0 } token)
+        {
+            lastKey = PageToken.Read(call, token) ?? throw Refusal.Invalid("Invalid NextToken.");
+        }
+
         var count = call.Input.Number("MaxResults") ?? most;
         var byKey = Comparer<T>.Create((a, b) => string.CompareOrdinal(order(a), order(b)) * direction);
-        var later = all.Where(item => after is null || string.CompareOrdinal(order(item), after) * direction > 0);
+        var later = all.Where(item => lastKey is null || string.CompareOrdinal(order(item), lastKey) * direction > 0);
         T[] rest = [.. later.Order(byKey).Take(count + 1)]; // One more item shows whether a next page exists.
         return rest.Length > count ? new ListPage<T>(rest[..count], PageToken.Write(call, order(rest[count - 1]))) : new ListPage<T>(rest, null);
     }

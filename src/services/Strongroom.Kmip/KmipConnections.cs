@@ -103,9 +103,14 @@ internal sealed class KmipConnections(
             {
                 Refuse(address, "the limit of connections is reached, and none is idle");
             }
-
-            // Answers one message per round, until the connection ends or its certificate is refused.
-            while (admitted is not null && await AnswerAsync(connection, admitted, peer, deadline) && !peer.IsRefused) { }
+            else
+            {
+                bool isOpen;
+                do
+                {
+                    isOpen = await AnswerAsync(connection, admitted, peer, deadline);
+                } while (isOpen && !peer.IsRefused);
+            }
         }
         catch (IOException failed) when (connection.HasReceived) // Not for a load balancer's port check.
         {

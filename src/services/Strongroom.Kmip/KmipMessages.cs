@@ -38,6 +38,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
     // Never throws a refusal. It returns it as Fault, with as much of the header as was read, for the response.
     private static Header ReadHeader(ReadOnlyMemory<byte> bytes)
     {
+        // A response needs a version and an item. Until they are read, assume the oldest version and one empty item.
         var header = new Header(Versions.All[^1], [Ttlv.Of(BatchItem)]);
         try
         {

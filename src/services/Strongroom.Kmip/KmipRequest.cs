@@ -18,7 +18,12 @@ public sealed record KmipRequest(Operation Operation, int Version, Ttlv Payload,
     /// <summary>Refuses what can't succeed. A change does not begin if its response might not fit.</summary>
     public void Check()
     {
-        Operations.Check(Operation, Version, Fault is null ? Payload : throw Fault);
+        if (Fault is not null)
+        {
+            throw Fault;
+        }
+
+        Operations.Check(Operation, Version, Payload);
         RequireRoom(Operations.IsReadOnly(Operation) ? 0 : RoomOfChange);
     }
 

@@ -68,7 +68,12 @@ internal sealed class TlsConnection(Socket socket, TlsContext context) : IDispos
     {
         await FlushAsync(cancel);
         var length = await socket.ReceiveAsync(_received, cancel);
-        _session.Receive(length > 0 ? new ReadOnlySequence<byte>(_received, 0, length) : throw new EndOfStreamException());
+        if (length == 0)
+        {
+            throw new EndOfStreamException();
+        }
+
+        _session.Receive(new ReadOnlySequence<byte>(_received, 0, length));
         HasReceived = true;
     }
 

@@ -70,6 +70,7 @@ public static class TtlvCodec
             throw Malformed($"has more than {MaxDepth} levels or {maxItems} items");
         }
 
+        // The head has 3 bytes of tag, 1 of type and 4 of length. An incomplete head also fails the next check.
         var length = rest.Length < HeadSize ? 0u : ReadUInt32BigEndian(rest.Span[4..]);
         if (HeadSize + Padded(length) > rest.Length)
         {

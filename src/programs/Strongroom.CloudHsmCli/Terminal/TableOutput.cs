@@ -55,7 +55,8 @@ internal static class TableOutput
         }
 
         // If the whole answer begins with a list, print that first. Its count above it would look like a heading.
-        var leadingList = fields.Take(title is null ? 1 : 0).Where(field => field.Value is JsonArray).ToArray();
+        var isWholeAnswer = title is null;
+        var leadingList = isWholeAnswer ? fields.Take(1).Where(field => field.Value is JsonArray).ToArray() : [];
         foreach (var (name, value) in leadingList)
         {
             WriteNode(console, name, value!);

@@ -23,7 +23,7 @@ internal static class ServiceModelReader
 
     private static ServiceModel Read(JsonElement model, JsonElement? additions)
     {
-        // Strongroom's shapes replace AWS's shapes of the same name.
+        // DistinctBy keeps the first, so reversing lets Strongroom's shapes replace AWS's of the same name.
         JsonProperty[] described = [.. Enumerable.Reverse(Merged("shapes")).DistinctBy(shape => shape.Name)];
         var shapes = described.ToDictionary(shape => shape.Name, shape => ReadShape(shape.Name, shape.Value), StringComparer.Ordinal);
         foreach (var shape in described)

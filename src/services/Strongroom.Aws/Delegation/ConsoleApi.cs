@@ -46,8 +46,10 @@ public sealed class ConsoleApi : IAwsApi
     {
         if (_operations[call.Operation].Resource is { } resource)
         {
-            var namesResource = call.Input.Count > 0 || _model[call.Operation].Input is { Required.Count: 0 };
-            call.Rights.RequirePossible($"{Model.SigningName}:{call.Operation}", namesResource ? resource(call) : null);
+            // The resource is unknown (null) if the operation needs input, and the forecast has none.
+            var isResourceKnown = call.Input.Count > 0 || _model[call.Operation].Input is { Required.Count: 0 };
+            var arn = isResourceKnown ? resource(call) : null;
+            call.Rights.RequirePossible($"{Model.SigningName}:{call.Operation}", arn);
         }
     }
 }

@@ -74,7 +74,8 @@ public static class DelegationSocket
             var line = await reader.ReadLineAsync(deadline.Token);
             var call = JsonSerializer.Deserialize(line ?? "", DelegationJson.Default.DelegatedCall)!;
 
-            // This read ends with an operation's outcome, or when the console leaves. The answer is computed on another thread, because it may block.
+            // Start to read the console's next line, which is an operation's outcome. In other calls, this read ends
+            // only if the console leaves. The answer is computed on another thread, because it may block.
             var next = reader.ReadLineAsync(deadline.Token).AsTask();
             var answering = Task.Run(() => answer(call, () => LetActAsync(stream, next, deadline.Token), deadline.Token), CancellationToken.None);
             if (call.Kind != DelegatedKind.Act && await Task.WhenAny(answering, next) == next)

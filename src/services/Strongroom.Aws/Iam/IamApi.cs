@@ -35,16 +35,17 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
 
     public async Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)
     {
+        // CreateRole has its own name for the trust policy.
         var input = call.Input.ToDictionary(
             member => member.Key == "AssumeRolePolicyDocument" ? "PolicyDocument" : member.Key,
             member => member.Value!.ToString()
         );
         input[IdentityCall.OnlyIfEmpty] = "true"; // As in AWS, only empty users, groups and roles are deleted.
         var operation = new IdentityOperation(call.Operation, call.Caller.AccountId, input);
-        var found = DelegatedCall.IsReading(call.Operation)
+        var finished = DelegatedCall.IsReading(call.Operation)
             ? new(identities.Read().Record, operation, time.GetUtcNow(), [])
             : await ChangeAsync(operation, cancel);
-        return new IamAnswers(call, found, identities.Records).Write();
+        return new IamAnswers(call, finished, identities.Records).Write();
     }
 
     private async Task<IdentityCall> ChangeAsync(IdentityOperation operation, CancellationToken cancel)

@@ -81,7 +81,7 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
                 : throw new AwsException("ValidationError", "Must specify userName when calling with non-User credentials");
         }
 
-        // Another text may be the key's secret, which must not reach the log.
+        // A value that is not a key's id may be its secret, which must not reach the log.
         if (input.OptionalText("AccessKeyId") is { } id && !LoggedCaller.IsKeyId(id))
         {
             throw new AwsException("ValidationError", "AccessKeyId must be the id of an access key: AKIA…");

@@ -19,6 +19,8 @@ public static class IdentityMerge
             Users = OneOfEachName(users, user => (user.Account, user.Name), Join),
             Roles = OneOfEachName(Join(common?.Roles, first.AllRoles(), second.AllRoles(), role => role.Id, Join), role => (role.Account, role.Name), Join),
         };
+
+        // Members of groups are merged as ids. Each id then becomes the name of its merged user, if that still exists.
         var names = joined.Users.ToDictionary(user => (user.Account, user.Name.ToUpperInvariant()), user => user.Name);
         var namesById = users.ToDictionary(user => user.Id, user => names[(user.Account, user.Name.ToUpperInvariant())]);
         var commonGroups = common is null ? null : GroupsById(common);
@@ -79,17 +81,17 @@ public static class IdentityMerge
         var secondById = second.ToDictionary(id);
 
         // An item that only one server has is either new there, or was common and has been deleted on the other server.
-        return
-        [
-            .. from item in second
+        bool IsNew(T item) => !commonById.ContainsKey(id(item));
+        var keptOfSecond =
+            from item in second
             let inFirst = firstById.GetValueOrDefault(id(item))
-            where inFirst is not null || !commonById.ContainsKey(id(item))
-            select inFirst is null ? item : merge(commonById.GetValueOrDefault(id(item)), inFirst, item),
-            .. first.Where(item => !secondById.ContainsKey(id(item)) && !commonById.ContainsKey(id(item))),
-        ];
+            where inFirst is not null || IsNew(item)
+            select inFirst is null ? item : merge(commonById.GetValueOrDefault(id(item)), inFirst, item);
+        var newInFirst = first.Where(item => !secondById.ContainsKey(id(item)) && IsNew(item));
+        return [.. keptOfSecond, .. newInFirst];
     }
 
-    // Merges users or roles with the same name, because on one server the second command would have changed the first.
+    // Merges users or roles that both servers created under one name. A single server would have only one of them.
     private static T[] OneOfEachName<T>(T[] items, Func<T, (string Account, string Name)> name, Func<T?, T, T, T> join)
         where T : class =>
         [

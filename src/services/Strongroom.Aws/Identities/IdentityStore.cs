@@ -27,8 +27,8 @@ public sealed class IdentityStore(DeploymentRecords records)
         if (cached?.Source != all)
         {
             // Parsing is slow, so the identities are reused if only other records have changed.
-            var identities =
-                cached is not null && all.SharesIdentities(cached.Source) ? cached.Identities : new KnownIdentities(all.Identities() ?? throw Missing());
+            var unchanged = cached is not null && all.SharesIdentities(cached.Source) ? cached.Identities : null;
+            var identities = unchanged ?? new KnownIdentities(all.Identities() ?? throw Missing());
             cached = new Cached(all, identities);
             _cached = cached;
         }

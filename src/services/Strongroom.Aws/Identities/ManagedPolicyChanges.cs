@@ -16,6 +16,7 @@ public static class ManagedPolicyChanges
     public static IEnumerable<UserPolicy> PoliciesOf(this IdentityRecord record, IPolicyHolder holder) =>
         holder.Policies.Concat((holder.Attached ?? []).Select(arn => new UserPolicy(arn, record.FindManagedPolicy(holder.Account, arn).Document)));
 
+    // Comparing the name first saves building the ARN of every policy.
     internal static ManagedPolicy FindManagedPolicy(this IdentityRecord record, string account, string arn) =>
         Array.Find(record.AllManagedPolicies(), policy =>
             policy.Account == account && arn.EndsWith(policy.Name, StringComparison.Ordinal) && policy.Arn == Partitions.Stored(arn)

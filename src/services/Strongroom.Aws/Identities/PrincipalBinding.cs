@@ -18,6 +18,7 @@ public static class PrincipalBinding
     /// </summary>
     public static string? IdOf(this IdentityRecord record, string arn)
     {
+        // Comparing the name first saves building the ARN of every user and role.
         var stored = Partitions.Stored(arn);
         return record.Users.FirstOrDefault(user => stored.EndsWith(user.Name, StringComparison.Ordinal) && user.Arn == stored)?.Id
             ?? record.AllRoles().FirstOrDefault(role => stored.EndsWith(role.Name, StringComparison.Ordinal) && role.Arn == stored)?.Id

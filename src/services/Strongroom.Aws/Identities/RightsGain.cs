@@ -50,25 +50,21 @@ public static class RightsGain
     public static string? Describe(RecordSet before, RecordWrite[] writes)
     {
         var after = before.Apply(writes);
-        string[] gains =
-        [
-            .. after.SharesIdentities(before) ? [] : OfIdentities(before.Identities(), after.Identities()),
-            .. writes.Select(GainOf).OfType<string>(),
-        ];
+        var keepsIdentities = after.SharesIdentities(before);
+        var ofIdentities = keepsIdentities ? [] : OfIdentities(before.Identities(), after.Identities());
+        string[] gains = [.. ofIdentities, .. writes.Select(GainOf).OfType<string>()];
         if (gains is [])
         {
             return null;
         }
 
-        // Different changes can have the same gains, and the text is all that identifies an approval.
+        // An approval is found only by this text. Different changes can have the same gains, so add their steps.
         var shown = string.Join("; ", gains);
-        string[] steps =
-        [
-            .. after.SharesIdentities(before) ? [] : IdentityDifference.Describe(before.Identities(), after.Identities(), shown),
-            .. writes
-                .Where(write => Named.Contains(write.Path.Split('/')[0]) && GainOf(write) is null)
-                .Select(write => $"{(write.Content is null ? "remove" : "write")} {RightsText.Quote(write.Path)}"),
-        ];
+        var edits = keepsIdentities ? [] : IdentityDifference.Describe(before.Identities(), after.Identities(), shown);
+        var otherWrites = writes
+            .Where(write => Named.Contains(write.Path.Split('/')[0]) && GainOf(write) is null)
+            .Select(write => $"{(write.Content is null ? "remove" : "write")} {RightsText.Quote(write.Path)}");
+        string[] steps = [.. edits, .. otherWrites];
         return steps is [] ? shown : $"{shown}. In detail: {string.Join("; ", steps)}";
 
         string? GainOf(RecordWrite write)
@@ -116,8 +112,9 @@ public static class RightsGain
         var principals = CountAdded("Principals");
 
         // An empty list of principals admits all callers.
-        var isWider = old?["Principals"] is JsonArray { Count: > 0 } && (principals > 0 || now["Principals"] is JsonArray { Count: 0 });
-        return credentials + keys > 0 || isWider
+        var wasLimited = old?["Principals"] is JsonArray { Count: > 0 };
+        var admitsMore = wasLimited && (principals > 0 || now["Principals"] is JsonArray { Count: 0 });
+        return credentials + keys > 0 || admitsMore
             ? $"let the external key store {now["Path"]} use the keys {now["Keys"]!.ToJsonString()} for the callers {now["Principals"]!.ToJsonString()}, with {credentials} new credential(s)"
             : null;
 
@@ -135,9 +132,10 @@ public static class RightsGain
         foreach (var user in after?.Users ?? [])
         {
             var old = users.GetValueOrDefault(user.Id);
-            foreach (var key in user.Keys.Where(key => !key.IsDisabled && old?.Keys.Contains(key) != true))
+            var oldKeys = old?.Keys ?? [];
+            foreach (var key in user.Keys.Where(key => !key.IsDisabled && !oldKeys.Contains(key)))
             {
-                var isOldKey = old?.Keys.Any(other => other.Id == key.Id) == true;
+                var isOldKey = oldKeys.Any(other => other.Id == key.Id);
                 gains.Add((isOldKey ? $"enable the access key {key.Id} of" : "create an access key for", user.Arn));
             }
 
@@ -167,8 +165,8 @@ public static class RightsGain
             gains.Add(("turn on the IAM API for", "all accounts"));
         }
 
-        // New denials are listed with the gains, because one person can remove a Deny from an empty group.
-        // An approval to join that group must then no longer fit.
+        // New denials need no approval, but are listed with any gains. Otherwise one person could get an approval to
+        // join an empty group, remove that group's Deny, and still use the approval.
         if (gains is not [])
         {
             gains.AddRange(limits);

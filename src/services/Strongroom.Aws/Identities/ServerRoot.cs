@@ -47,10 +47,11 @@ public sealed class ServerRoot : IDisposable
     {
         try
         {
-            // With an ACL, the group's bits are those of the users that it names.
+            // A shared file has an ACL. Its group bits then apply to the users that the ACL names, so they are allowed.
             var mode = File.GetUnixFileMode(file);
             var groupBits = SharedFolder.IsShared(file) ? UnixFileMode.GroupRead | UnixFileMode.GroupWrite : 0;
-            if ((mode & ~OwnerOnly & ~groupBits) != 0)
+            var allowedBits = OwnerOnly | groupBits;
+            if ((mode & ~allowedBits) != 0)
             {
                 throw new IdentityException(
                     $"Other users than its owner can read {file}. Run chmod 600 on it, and replace every access key, because others may know them."

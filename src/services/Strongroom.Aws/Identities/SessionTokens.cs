@@ -71,18 +71,21 @@ internal sealed class SessionTokens(IdentityStore identities)
 
     public bool IsIssued(string token) => Decrypt(CurrentKeys(), token) is not null;
 
-    // Returns the keys that have not expired, the current one first. A null time never expires, hence !(now >= …).
+    // Returns the keys that have not expired, the current one first.
     private TokenKeys CurrentKeys()
     {
         var records = identities.Records.Read();
         var now = DateTimeOffset.UtcNow;
-        if (_keys is { } cached && records.Shares(SessionKey.Kind, cached.Source) && !(now >= cached.Until))
+        if (_keys is { } cached && records.Shares(SessionKey.Kind, cached.Source) && !HasPassed(cached.Until))
         {
             return cached;
         }
 
-        SessionKey[] valid = [.. records.All(SessionKey.Kind).Where(key => !(now >= key.Expires)).OrderBy(key => key.Name != SessionKey.Current)];
+        var unexpired = records.All(SessionKey.Kind).Where(key => !HasPassed(key.Expires));
+        SessionKey[] valid = [.. unexpired.OrderByDescending(key => key.Name == SessionKey.Current)];
         return _keys = new(records, Array.ConvertAll(valid, key => new ServerRoot(key.Key)), valid.Min(key => key.Expires));
+
+        bool HasPassed(DateTimeOffset? time) => time is not null && now >= time;
     }
 
     private static Session? Decrypt(TokenKeys keys, string token)

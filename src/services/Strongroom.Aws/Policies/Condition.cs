@@ -35,6 +35,8 @@ internal sealed class Condition
         _isNamedByClient = ConditionKeys.IsNamedByClient(key);
         Wanted = _isNamedByClient ? Wanted : Array.ConvertAll(Wanted, Partitions.StoredIfGlobal);
         _given = (name, key, wanted);
+
+        // The name has the form [Quantifier:]Comparison[IfExists].
         var comparison = name;
         if (comparison.Split(':', 2) is [var quantifier, var quantified])
         {
@@ -51,7 +53,8 @@ internal sealed class Condition
         comparison = _holdsWithoutValue ? comparison[..^IfExists.Length] : comparison;
         Comparison = comparison;
         _needsMatch = comparison is "StringEquals" or "StringEqualsIgnoreCase" or "StringLike" or "ArnEquals" or "ArnLike";
-        if (comparison != "Null" || _holdsWithoutValue)
+        var isNullOperator = comparison == "Null" && !_holdsWithoutValue; // NullIfExists is refused as unknown.
+        if (!isNullOperator)
         {
             _operator = ConditionOperator.Find(comparison) ?? throw new PolicyException($"{name} is not a condition operator.");
         }

@@ -74,11 +74,13 @@ internal static class ConditionCheck
     // Whether no value of the key meets all conditions. False if the possible values can't be listed.
     private static bool Contradict(string key, Condition[] conditions)
     {
-        if (ConditionKeys.CanBeList(key) || ConditionKeys.IsNamedByClient(key) || AllHold([]) || AllHold(ConditionKeys.OmittedFalse))
+        var canHaveSeveralValues = ConditionKeys.CanBeList(key) || ConditionKeys.IsNamedByClient(key);
+        if (canHaveSeveralValues || AllHold([]) || AllHold(ConditionKeys.OmittedFalse))
         {
             return false;
         }
 
+        // Only these values could meet all conditions: those of an enumeration, or else those of a StringEquals.
         var candidates = ConditionValues.Of(key) is { IsEnumeration: true } values
             ? values.Forms
             : Array.Find(conditions, item => item.Comparison == "StringEquals")?.Wanted;

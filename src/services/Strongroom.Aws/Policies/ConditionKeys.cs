@@ -167,8 +167,9 @@ public static class ConditionKeys
     {
         var context = Of(origin, now);
 
-        // AWS: only temporary credentials have this key.
-        context["aws:MultiFactorAuthPresent"] = caller.SessionBegan is null && caller.RoleArn is null ? [] : False;
+        // An empty list means that the key has no value. As in AWS, only temporary credentials have one for MFA.
+        var isTemporary = caller.SessionBegan is not null || caller.RoleArn is not null;
+        context["aws:MultiFactorAuthPresent"] = isTemporary ? False : [];
         context["aws:PrincipalAccount"] = [caller.AccountId];
         context["aws:PrincipalArn"] = [Partitions.Shown(caller.PrincipalArn, origin.Region)];
         context["aws:PrincipalIsAWSService"] = False;

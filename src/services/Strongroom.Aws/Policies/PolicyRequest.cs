@@ -51,6 +51,7 @@ public sealed record PolicyRequest(string Action, string Resource, IReadOnlyDict
             .GroupBy(entry => TypedText.Normalize(entry.Key), StringComparer.OrdinalIgnoreCase)
             .ToDictionary(sameKey => sameKey.Key, ValuesOf, StringComparer.OrdinalIgnoreCase);
 
+        // Conditions recognise OmittedFalse by reference, so it must not be copied.
         static string[] ValuesOf(IEnumerable<KeyValuePair<string, string[]>> sameKey) =>
             sameKey.First().Value == ConditionKeys.OmittedFalse
                 ? ConditionKeys.OmittedFalse

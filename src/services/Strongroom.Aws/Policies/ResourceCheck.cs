@@ -40,7 +40,7 @@ internal static class ResourceCheck
             return $"Resource {resource} must be in ARN format or \"*\"";
         }
 
-        var parts = Wildcards.ArnParts(resource);
+        var parts = Wildcards.ArnParts(resource); // arn:partition:service:region:account:path
         if (parts.Take(5).Any(Wildcards.HasVariables))
         {
             return $"Resource {resource} can have variables only after its fifth colon. To compare accounts, use a condition on aws:ResourceAccount";

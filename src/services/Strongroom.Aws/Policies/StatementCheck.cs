@@ -125,7 +125,7 @@ internal static class StatementCheck
             return typo;
         }
 
-        var restrictsResources = statement.IsDenial != statement.ExceptResources;
+        var restrictsResources = RestrictsResources(statement);
         if (restrictsResources && FirstFault(statement.Resources, ResourceCheck.FindUnmatchable) is { } unmatchable)
         {
             return unmatchable;
@@ -140,11 +140,19 @@ internal static class StatementCheck
         return null;
     }
 
-    // A Deny that is only about AWS's services, networks or organisations is accepted, because no such request gets past it here.
-    private static string? FindEmptyDenial(Statement statement, bool admitsProviders) =>
-        !admitsProviders && statement.Principals is { Names: [], Federated: not [], Except: false }
-            ? "a web identity calls as its role. Name the role, or test aws:FederatedProvider"
-            : FindContradiction(statement) ?? ConditionCheck.FindImpossible(statement.Conditions);
+    // True for a Deny with Resource, and for an Allow with NotResource.
+    private static bool RestrictsResources(Statement statement) => statement.IsDenial != statement.ExceptResources;
+
+    // Accepts a Deny that is only about AWS's services, networks or organisations: no such requests exist here.
+    private static string? FindEmptyDenial(Statement statement, bool admitsProviders)
+    {
+        if (!admitsProviders && statement.Principals is { Names: [], Federated: not [], Except: false })
+        {
+            return "a web identity calls as its role. Name the role, or test aws:FederatedProvider";
+        }
+
+        return FindContradiction(statement) ?? ConditionCheck.FindImpossible(statement.Conditions);
+    }
 
     private static string? FindIdleCause(Statement statement, bool admitsProviders)
     {
@@ -159,10 +167,10 @@ internal static class StatementCheck
             ?? ConditionCheck.FindImpossible(statement.Conditions);
     }
 
-    // Finds a resource that protects nothing. Only a Deny with Resource and an Allow with NotResource are checked.
+    // Finds a resource that protects nothing.
     private static string? FindIdleResource(Statement statement)
     {
-        if (statement.IsDenial == statement.ExceptResources)
+        if (!RestrictsResources(statement))
         {
             return null;
         }
@@ -179,14 +187,14 @@ internal static class StatementCheck
     // Describes a value, resource or action without effect, or returns null. Such statements are not refused.
     private static string? FindIdlePart(Statement statement)
     {
+        // A wrong value restricts nothing in a plain condition of a Deny, or in a negated condition of an Allow.
         var restrictions = statement.Conditions.Where(condition => condition.IsNegated != statement.IsDenial);
         if (restrictions.Select(ConditionCheck.FindWrongValue).FirstOrDefault(fault => fault is not null) is { } wrong)
         {
             return $"has a value without effect: {wrong}";
         }
 
-        var restrictsResources = statement.IsDenial != statement.ExceptResources;
-        if (!restrictsResources)
+        if (!RestrictsResources(statement))
         {
             return null;
         }

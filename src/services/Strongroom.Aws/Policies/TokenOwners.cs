@@ -111,6 +111,8 @@ internal static class TokenOwners
 
         var claim = condition.Key[(issuer.Length + 1)..];
         var isPublic = PublicIssuers.Contains(issuer.TrimEnd('/'), StringComparer.OrdinalIgnoreCase);
+
+        // A pattern without wildcards and variables admits only one value, so it needs no check.
         var beginnings = condition.RequiredPatterns.Select(pattern => pattern.Split('*', '?', '$')).Where(parts => parts.Length > 1).Select(parts => parts[0]);
         if (claim.Equals("sub", StringComparison.OrdinalIgnoreCase))
         {
@@ -130,10 +132,16 @@ internal static class TokenOwners
     }
 
     // Whether the beginning of a subject determines its owner. With isPublic, it needs a label such as repo:.
-    private static bool HasOwner(string subject, bool isPublic) =>
-        Array.Find(Labels, label => subject.StartsWith(label, StringComparison.Ordinal)) is { } found
-            ? HasWholeName(subject[found.Length..])
-            : !isPublic && !Labels.Any(label => label.StartsWith(subject, StringComparison.Ordinal));
+    private static bool HasOwner(string beginning, bool isPublic)
+    {
+        if (Array.Find(Labels, label => beginning.StartsWith(label, StringComparison.Ordinal)) is { } found)
+        {
+            return HasWholeName(beginning[found.Length..]);
+        }
+
+        // A part of a label, as in rep*, would admit all owners.
+        return !isPublic && !Labels.Any(label => label.StartsWith(beginning, StringComparison.Ordinal));
+    }
 
     // Whether a separator ends the name. Anybody can register acme-2, which the pattern acme* would admit.
     private static bool HasWholeName(string beginning) => beginning.AsSpan().IndexOfAny("/@:") > 0;

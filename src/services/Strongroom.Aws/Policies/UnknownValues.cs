@@ -27,20 +27,23 @@ internal static class UnknownValues
     public static Statement[] Rewrite(IEnumerable<Statement> statements, Outlook outlook) =>
         [
             .. from statement in statements
-            let closed = WithoutOpen(statement, outlook)
-            where ReferenceEquals(closed, statement) || CountsWhileOpen(statement, outlook)
-            where !(outlook.IgnoresActions && statement.IsDenial)
-            select outlook.IgnoresActions ? closed with { Actions = ["*"], ExceptActions = false } : closed,
+            let knownPart = WithoutUnknown(statement, outlook)
+            let isFullyKnown = ReferenceEquals(knownPart, statement)
+            where isFullyKnown || CountsWhileOpen(statement, outlook)
+            where !(outlook.IgnoresActions && statement.IsDenial) // A Deny may apply to only some actions.
+            select outlook.IgnoresActions ? knownPart with { Actions = ["*"], ExceptActions = false } : knownPart,
         ];
 
     /// <summary>Describes the conditions with unknown values in the statements that can apply to a request.</summary>
     public static IEnumerable<string> Describe(IEnumerable<Statement> statements, Outlook outlook, PolicyRequest request) =>
         from statement in statements
-        let closed = WithoutOpen(statement, outlook)
-        where !ReferenceEquals(closed, statement) && closed.AppliesTo(request)
-        let words = statement.Conditions.Except(closed.Conditions).Select(condition => condition.Words + KnownValues(condition, outlook, request))
+        let knownPart = WithoutUnknown(statement, outlook)
+        where !ReferenceEquals(knownPart, statement) && knownPart.AppliesTo(request)
+        let undecided = statement.Conditions.Except(knownPart.Conditions)
+        let words = undecided.Select(condition => condition.Words + KnownValues(condition, outlook, request))
         let verb = statement.ExceptResources ? "is not" : "is"
-        let resource = closed.Resources == statement.Resources ? [] : new[] { $"the key {verb} {string.Join(" or ", statement.Resources)}" }
+        let isResourceKnown = knownPart.Resources == statement.Resources
+        let resource = isResourceKnown ? [] : new[] { $"the key {verb} {string.Join(" or ", statement.Resources)}" }
         select $"{(statement.IsDenial ? "not if" : "if")} {string.Join(" and ", words.Concat(resource))}";
 
     // Whether to keep a statement that depends on unknown values: a Deny in the worst case, an Allow in the best.
@@ -56,7 +59,7 @@ internal static class UnknownValues
         );
 
     // Drops the conditions and resources that depend on unknown values. Returns the same object if there are none.
-    private static Statement WithoutOpen(Statement statement, Outlook outlook)
+    private static Statement WithoutUnknown(Statement statement, Outlook outlook)
     {
         var conditions = Array.FindAll(statement.Conditions, condition => condition.Keys.All(key => IsKnown(key, outlook)));
         var isResourceDecidable =
@@ -85,6 +88,7 @@ internal static class UnknownValues
             return false;
         }
 
+        // A key that the action never has is known to be missing.
         return IsKnown(key, outlook.Known) || (outlook.Action is { } action && PolicyAction.All.GetValueOrDefault(action)?.CanHave(key) == false);
     }
 

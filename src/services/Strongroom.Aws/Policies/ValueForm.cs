@@ -23,13 +23,14 @@ internal static class ValueForm
                 for (var at = 0; at < form.Length; at++)
                 {
                     var accepts = (hasWildcards && letter == '?') || Fits(form[at], letter, ignoreCase);
-                    next[IsRun(form[at]) ? at : at + 1] |= reached[at] && accepts;
+                    var after = IsRun(form[at]) ? at : at + 1; // A run can take more letters.
+                    next[after] |= reached[at] && accepts;
                 }
 
                 reached = next;
             }
 
-            SkipRuns(form, reached, isStar);
+            SkipRuns(form, reached, skipsAll: isStar);
         }
 
         SkipRuns(form, reached, skipsAll: parts.Length > 1);

@@ -50,7 +50,8 @@ internal static class WebTrust
             .Statements.Select((statement, at) => (Statement: statement, Number: at + 1))
             .Where(rule => Concerns(rule.Statement, providerArn) && rule.Statement.Names(request.Action))
             .ToArray();
-        if (Array.Find(named, rule => rule.Statement.IsDenial && rule.Statement.AppliesTo(request)) is { Number: > 0 } denial)
+        var denial = Array.Find(named, rule => rule.Statement.IsDenial && rule.Statement.AppliesTo(request));
+        if (denial.Statement is not null)
         {
             return $"statement {denial.Number} of the trust policy denies it";
         }
@@ -81,7 +82,8 @@ internal static class WebTrust
             || ((providers is not [] || names.Contains("*")) && denial.Names(Action));
     }
 
-    // Finds a mistyped issuer where the missing value would admit a token: in a Deny that needs it, or in an Allow that doesn't.
+    // Finds a condition key that begins with an unknown issuer, probably mistyped. No token has a value for it.
+    // That is dangerous if a Deny then never applies, or if an Allow applies anyway.
     private static string? FindForeignClaim(Statement statement, ResourcePolicy trust)
     {
         var isForTokens =

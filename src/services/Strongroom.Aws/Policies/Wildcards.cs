@@ -107,8 +107,8 @@ internal static partial class Wildcards
     {
         var inPattern = 0;
         var inText = 0;
-        var lastStar = -1;
-        var afterStar = 0;
+        var lastStar = -1; // The position of the last * in the pattern, or -1 before the first.
+        var afterStar = 0; // The position in the text where the match of that * ends.
         while (inText < text.Length)
         {
             if (inPattern < pattern.Length && IsWild(pattern, isLiteral, inPattern, '*'))

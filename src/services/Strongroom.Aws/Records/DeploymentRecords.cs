@@ -226,7 +226,8 @@ public sealed class DeploymentRecords(string folder)
         };
     }
 
-    // Changes or queues locally while no KMS serves. Returns null if the KMS has got other machines meanwhile.
+    // While no KMS serves, changes the file or queues the change. If other machines now share the KMS, changes nothing
+    // and returns null.
     private RecordSet? TryChangeHere(Func<RecordSet, RecordSet> change)
     {
         var changed = Update(local =>

@@ -50,9 +50,13 @@ internal sealed class RecordFile(string folder)
             using var file = File.OpenHandle(FullName, share: FileShare.ReadWrite | FileShare.Delete);
             var mark = ReadAt(file, 0, MarkSize);
             var length = RandomAccess.GetLength(file);
+
+            // Continue after the last known frame, unless the file was replaced or shortened.
             var unchanged = _last is { } last && mark.AsSpan().SequenceEqual(last.Mark) && last.End <= length ? _last : null;
             var end = unchanged?.End ?? 0;
             var records = unchanged?.Records ?? LocalRecords.Empty;
+
+            // The first frame is read even from an empty file, so that ReadFrame reports the damage.
             while ((end == 0 || end < length) && ReadFrame(file, mark, end, length) is { } frame)
             {
                 end = frame.End;
@@ -78,8 +82,9 @@ internal sealed class RecordFile(string folder)
     {
         using var root = OpenRoot();
 
-        // Append to a large file until it is twice as long as its first frame, whose length begins the mark.
-        if (_last is (var mark, var end, var before) && end > SmallFile && end < 2L * BinaryPrimitives.ReadInt32BigEndian(mark))
+        // Append to a large file until it is twice as long as its first frame. Otherwise replace the file.
+        static long FirstFrameLength(byte[] firstBytes) => BinaryPrimitives.ReadInt32BigEndian(firstBytes);
+        if (_last is (var mark, var end, var before) && end > SmallFile && end < 2 * FirstFrameLength(mark))
         {
             var change = WithLength(root.Seal(PurposeOf(mark, end), RecordFrame.Write(before, records)));
             using var file = File.OpenHandle(FullName, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);

@@ -114,7 +114,8 @@ internal sealed class CborInput
         return read;
     }
 
-    // CborReader.SkipValue would report too deep a value with the same exception as a malformed one.
+    // Skips one value, with its tags and all that it contains. CborReader.SkipValue could do that too, but it would
+    // throw the same exception for a value that is too deep as for a malformed one.
     private void Skip()
     {
         var depth = _reader.CurrentDepth;

@@ -38,7 +38,10 @@ internal sealed class InputValidation
         {
             var (name, value) = input.GetAt(at);
             var member = shape.Members[name];
-            if (member.Kind is ShapeKind.Structure or ShapeKind.List or ShapeKind.Map || Violated(value!, member).Count > 0)
+
+            // CheckValue would find nothing in a valid simple value. Skipping it saves building its path.
+            var isContainer = member.Kind is ShapeKind.Structure or ShapeKind.List or ShapeKind.Map;
+            if (isContainer || Violated(value!, member).Count > 0)
             {
                 CheckValue(value!, member, path + Camel(name));
             }

@@ -18,10 +18,9 @@ internal static class QueryInput
     {
         try
         {
-            return QueryParameters
-                .Parse(HttpMethods.IsGet(request.Method) || body.Length == 0 ? SignedRequest.Of(request).Query : Encoding.UTF8.GetString(body))
-                .DistinctBy(pair => pair.Key)
-                .ToDictionary(StringComparer.Ordinal);
+            var isInUrl = HttpMethods.IsGet(request.Method) || body.Length == 0;
+            var text = isInUrl ? SignedRequest.Of(request).Query : Encoding.UTF8.GetString(body);
+            return QueryParameters.Parse(text).DistinctBy(pair => pair.Key).ToDictionary(StringComparer.Ordinal);
         }
         catch (FormatException error)
         {
@@ -82,7 +81,13 @@ internal static class QueryInput
             items.Add(item);
         }
 
-        return items.Count > 0 || (unread.GetValueOrDefault(name) is "" && unread.Remove(name)) ? items : null;
+        if (items.Count == 0 && unread.GetValueOrDefault(name) is "")
+        {
+            unread.Remove(name);
+            return items;
+        }
+
+        return items.Count > 0 ? items : null;
     }
 
     private static AwsException Invalid(string message) => new("ValidationError", message);

@@ -36,7 +36,7 @@ internal static class CheckedCall
                 throw;
             }
 
-            var logged = api.LogsItself ? null : served;
+            var logged = api.LogsItself ? null : served; // Null if the server need not log this call.
             logged?.Parameters = TrailMembers.Of(input, operation.Input);
             if (!DelegatedCall.IsReading(operation.Name))
             {

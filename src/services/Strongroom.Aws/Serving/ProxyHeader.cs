@@ -18,11 +18,12 @@ public static class ProxyHeader
     /// <exception cref="IOException">The connection does not begin with a valid header.</exception>
     public static async Task<IPEndPoint?> ReadAsync(Stream connection, CancellationToken cancel)
     {
-        // The shortest header is "PROXY UNKNOWN\r\n".
+        // The shortest header has 15 bytes: "PROXY UNKNOWN\r\n".
         var bytes = new byte[MaxLineLength];
         await connection.ReadExactlyAsync(bytes.AsMemory(0, 15), cancel);
         if (bytes.AsSpan().StartsWith(Signature))
         {
+            // Version 2 is binary. Its fixed part has 16 bytes, and ends with the length of the rest.
             await connection.ReadExactlyAsync(bytes.AsMemory(15, 1), cancel);
             var length = BinaryPrimitives.ReadUInt16BigEndian(bytes.AsSpan(14));
             var content = length <= MaxContentLength ? new byte[length] : throw Invalid();
@@ -39,6 +40,7 @@ public static class ProxyHeader
             };
         }
 
+        // Version 1 is one line: PROXY TCP4 SOURCE DESTINATION SOURCE_PORT DESTINATION_PORT.
         if (!bytes.AsSpan().StartsWith("PROXY "u8))
         {
             throw Invalid();

@@ -45,7 +45,7 @@ public static class RequestBody
         }
     }
 
-    // Null if the body is too large: the buffer then shrinks to 0 bytes, and the rest is read and dropped.
+    // Reads until the body ends. If it is too large, frees the buffer, reads and drops the rest, and returns null.
     private static async Task<byte[]?> ReadPartsAsync(HttpRequest request)
     {
         var body = Array.Empty<byte>();
@@ -61,7 +61,7 @@ public static class RequestBody
                 var needed = isTooLarge ? 0 : length + (int)read.Buffer.Length;
                 if (isTooLarge || needed > body.Length)
                 {
-                    using var old = new ClearedBytes(body);
+                    using var clearedAfterResize = new ClearedBytes(body);
                     Array.Resize(ref body, (int)BitOperations.RoundUpToPowerOf2((uint)needed));
                 }
 

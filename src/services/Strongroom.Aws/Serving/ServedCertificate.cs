@@ -104,8 +104,10 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
     }
 
     // Follows links, because Kubernetes renews a certificate behind a link that does not change. Default: no file.
-    private static (DateTime Written, long Length) StateOf(string path) =>
-        new FileInfo(path) is { Exists: true } named && (named.ResolveLinkTarget(returnFinalTarget: true) ?? named) is FileInfo { Exists: true } file
-            ? (file.LastWriteTimeUtc, file.Length)
-            : default;
+    private static (DateTime Written, long Length) StateOf(string path)
+    {
+        var named = new FileInfo(path);
+        var target = named.Exists ? named.ResolveLinkTarget(returnFinalTarget: true) ?? named : null;
+        return target is FileInfo { Exists: true } file ? (file.LastWriteTimeUtc, file.Length) : default;
+    }
 }

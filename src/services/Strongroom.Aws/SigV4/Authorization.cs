@@ -54,14 +54,18 @@ internal sealed record Authorization(
     // A client's headers differ only in the signature at their end, so the part before it is parsed once and cached.
     private static Authorization ReadHeader(string header, IHeaderDictionary headers)
     {
-        var end = header.Length - SignatureLength - LastPart.Length;
-        var isCacheable = end is > 0 and <= MaxKeptLength && header.AsSpan(end).StartsWith(LastPart) && !header.AsSpan(end + LastPart.Length).Contains(',');
+        var prefixLength = header.Length - SignatureLength - LastPart.Length;
+        var isCacheable =
+            prefixLength is > 0 and <= MaxKeptLength
+            && header.AsSpan(prefixLength).StartsWith(LastPart)
+            && !header.AsSpan(prefixLength + LastPart.Length).Contains(','); // No other part follows the signature.
         if (!isCacheable || TimeOf(headers) is not { } time)
         {
             return ParseHeader(header, headers);
         }
 
-        if (!Cache.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(header.AsSpan(0, end), out var cached))
+        var prefix = header.AsSpan(0, prefixLength);
+        if (!Cache.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(prefix, out var cached))
         {
             cached = ParseHeader(header, headers);
             if (Cache.Count >= MaxKept)
@@ -69,7 +73,7 @@ internal sealed record Authorization(
                 Cache.Clear();
             }
 
-            Cache[header[..end]] = cached with { Token = null };
+            Cache[header[..prefixLength]] = cached with { Token = null };
         }
 
         return cached with

@@ -74,12 +74,14 @@ internal static partial class SignatureCheck
             throw SignatureException.Mismatch;
         }
 
+        // Hash the canonical request. The buffers hash and digits are reused.
         var text = _text ??= new ArrayBufferWriter<byte>(1024);
         text.ResetWrittenCount();
         WriteCanonical(text, request, authorization, digits);
         SignatureHashes.Hash(text.WrittenSpan, hash);
         Convert.TryToHexStringLower(hash, digits, out _);
 
+        // Build SigV4's "string to sign", and compare its HMAC with the signature.
         text.ResetWrittenCount();
         Write(text, Authorization.Algorithm, '\n');
         Write(text, authorization.Time, '\n');

@@ -75,16 +75,15 @@ internal sealed partial class RoleRequest
         }
         catch (IdentityException refusal)
         {
-            throw Invalid(inherited is [] ? refusal.Message : $"{refusal.Message} The session also inherits the tags {string.Join(", ", inherited)}.");
+            var hint = inherited is [] ? "" : $" The session also inherits the tags {string.Join(", ", inherited)}.";
+            throw Invalid(refusal.Message + hint);
         }
 
-        _transitive = transitive
-            .Select(key =>
-                _tags?.Keys.FirstOrDefault(tagKey => tagKey.Equals(key, StringComparison.OrdinalIgnoreCase))
-                ?? throw Invalid("Each transitive tag key must be the key of a session tag.")
-            )
-            .Union(inherited)
-            .OrNull();
+        _transitive = transitive.Select(SpelledAsInTags).Union(inherited).OrNull();
+
+        string SpelledAsInTags(string key) =>
+            _tags?.Keys.FirstOrDefault(tagKey => tagKey.Equals(key, StringComparison.OrdinalIgnoreCase))
+            ?? throw Invalid("Each transitive tag key must be the key of a session tag.");
     }
 
     /// <summary>Returns the actions that policies must allow.</summary>

@@ -88,7 +88,8 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
             _ => [(name, value.ToString())],
         };
 
-    // Runs the operation and fills in its event. A new session is logged as a change, so its event is kept as long.
+    // Runs the operation and fills in its event. A new session is logged as a change, so its event is kept as long
+    // as those of other changes.
     private async Task<JsonObject> RunLoggedAsync(
         HttpContext http,
         ServedCall call,

@@ -44,8 +44,13 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
 
     public override bool TryRead(out ReadResult result)
     {
-        var read = default(ReadResult);
-        var hasResult = _hasUnexamined || _hasEnded || Decrypt() || (network.TryRead(out read) && TryProcess(read));
+        if (_hasUnexamined || _hasEnded || Decrypt())
+        {
+            result = Result(isCanceled: false);
+            return true;
+        }
+
+        var hasResult = network.TryRead(out var read) && TryProcess(read);
         result = hasResult ? Result(read.IsCanceled) : default;
         return hasResult;
     }

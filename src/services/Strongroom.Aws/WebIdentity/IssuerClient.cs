@@ -43,7 +43,7 @@ internal static class IssuerClient
                 throw new IdentityException("Its jwks_uri is missing, or is not an https URL.");
             }
 
-            address = keys;
+            address = keys; // An error names the address that failed.
             var published = Encoding.UTF8.GetString(await http.GetByteArrayAsync(address));
             var isKeySet = JsonNode.Parse(published) is JsonObject set && set.TryGetPropertyValue("keys", out var list) && list is null or JsonArray;
             return isKeySet ? published : throw new IdentityException("The answer is not a JSON Web Key Set.");

@@ -129,9 +129,10 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         }
         catch (Exception failed)
         {
-            // The loop does not wait for this task, so each failure is returned.
-            // An answer without a usable key is not an outage: the issuer has withdrawn its keys.
-            return new(answer is null ? earlier : empty, IsAnswered: answer is not null, time.GetTimestamp(), failed.Message);
+            // The loop does not wait for this task, so each failure is returned. An outage keeps the earlier keys.
+            // An answer without a usable key removes them, because the issuer has withdrawn its keys.
+            var isAnswered = answer is not null;
+            return new(isAnswered ? empty : earlier, isAnswered, time.GetTimestamp(), failed.Message);
         }
     }
 

@@ -89,6 +89,7 @@ internal sealed class WebToken
             ValidAlgorithms = Algorithms,
             TryAllIssuerSigningKeys = KeyId.Length == 0,
             AudienceValidator = (_, _, _) => AudiencesOf(provider) is not [],
+            // A null time compares as false. So a token needs the claim exp, but not nbf.
             LifetimeValidator = (begins, ends, _, _) => ends > now.UtcDateTime - Skew && !(begins > now.UtcDateTime + Skew),
         };
         if (await new JsonWebTokenHandler().ValidateTokenAsync(_token, rules) is { IsValid: false } result)

@@ -49,7 +49,8 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
 
     public async Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel)
     {
-        // Another machine may just have scheduled or done the deletion. A notice in the repository announces that.
+        // Another machine may just have scheduled or done the deletion, so read the repository's notice first.
+        // Skip that if this machine has a change of its own that the notice does not show yet.
         var before = records.Current.OwnBackup(call, call.Input.Text("BackupId"));
         if (before is { State: BackupState.Ready, IsAnnounced: false } or { State: BackupState.PendingDeletion, IsAnnounced: true })
         {
@@ -63,7 +64,8 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
             var entry = Require(backup, isRetry ? BackupState.Ready : BackupState.PendingDeletion);
             return entry with { State = BackupState.Ready, Deletion = null, Restored = time.GetUtcNow() };
         });
-        if (await UpdateNoticeAsync(call, cancel) is { } cause && records.Current.OwnBackup(call, before.Backup).IsAnnounced)
+        var cause = await UpdateNoticeAsync(call, cancel);
+        if (cause is not null && records.Current.OwnBackup(call, before.Backup).IsAnnounced)
         {
             throw new AwsException(
                 AwsException.Unavailable,

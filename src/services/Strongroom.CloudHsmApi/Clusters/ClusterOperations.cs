@@ -107,9 +107,13 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
 
     private static string ChooseMode(string type, string? asked, BackupEntry? source)
     {
-        var mode = asked
-            ?? source?.Mode
-            ?? (type == HsmTypes.Oldest ? "FIPS" : throw Refusal.Invalid($"Mode is required for HsmType {type}: FIPS or NON_FIPS."));
+        var defaultMode = type == HsmTypes.Oldest ? "FIPS" : null;
+        var mode = asked ?? source?.Mode ?? defaultMode;
+        if (mode is null)
+        {
+            throw Refusal.Invalid($"Mode is required for HsmType {type}: FIPS or NON_FIPS.");
+        }
+
         if (type == HsmTypes.Oldest && mode != "FIPS")
         {
             throw Refusal.Invalid($"HsmType {type} supports the mode FIPS only.");

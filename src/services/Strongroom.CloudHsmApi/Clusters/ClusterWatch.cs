@@ -41,8 +41,9 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
             var snapshot = await fleet.DescribeAsync(cluster.Cluster, cancel);
             var after = RecordStage(cluster, snapshot);
 
-            // If a task has ended meanwhile, the snapshot can lack a new HSM or show a deleted one.
-            if (before.Tasks.All(task => after.Tasks.Any(openTask => openTask.Hsm == task.Hsm)))
+            // Ask again if a task has ended meanwhile, because the snapshot can lack a new HSM or show a deleted one.
+            var areTasksStillOpen = before.Tasks.All(task => after.Tasks.Any(openTask => openTask.Hsm == task.Hsm));
+            if (areTasksStillOpen)
             {
                 return (after, snapshot);
             }

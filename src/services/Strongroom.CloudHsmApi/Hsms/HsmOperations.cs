@@ -49,7 +49,8 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         return new JsonObject { ["HsmId"] = hsm.Hsm };
     }
 
-    // Records the deletion. False if another one has meanwhile changed whether this HSM is the last: call it again.
+    // Records the deletion. Returns false if another deletion has meanwhile changed whether this HSM is the last.
+    // The caller must then try again.
     private async Task<bool> TryDeleteAsync(AwsCall call, string id, HsmSnapshot hsm, ClusterSnapshot snapshot, CancellationToken cancel)
     {
         var cluster = records.Current.OwnCluster(call, id);
@@ -76,6 +77,7 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
                 return record;
             }
 
+            // If no HSM will remain, any of the pending deletions may be the one that runs last.
             var otherTasks = current.Tasks.Where(task => task.Hsm != hsm.Hsm).Select(task => task with { IsLast = task.IsLast || (task.IsDeletion && isLast) });
             var deletion = new HsmTask(hsm.Hsm, hsm.Zone, IsDeletion: true, time.GetUtcNow())
             {

@@ -74,7 +74,9 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
             );
         }
 
-        if (hsms.Any(hsm => RootsOfTrust.IsExternal(hsm.RootOfTrust)) && IsInEtcd(cluster) && _pool.Choose("", cluster.Cluster, zone) is { } pooled)
+        // The other machine that would get the new HSM, which has no id yet. Null if this machine gets it.
+        PoolHost? OtherHost() => IsInEtcd(cluster) ? _pool.Choose(hsm: "", cluster.Cluster, zone) : null;
+        if (hsms.Any(hsm => RootsOfTrust.IsExternal(hsm.RootOfTrust)) && OtherHost() is { } pooled)
         {
             throw new RefusalException(
                 $"The HSMs of {cluster.Cluster} have an external key, which the API can't set up on {pooled.Address}. Use the command strongroom hsm enroll there."
@@ -96,7 +98,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
             );
         }
 
-        if (address is not null && IsInEtcd(cluster) && _pool.Choose("", cluster.Cluster, zone) is { } host)
+        if (address is not null && OtherHost() is { } host)
         {
             throw new RefusalException($"Zone {zone} has its HSM on {host.Address}; leave IpAddress out.");
         }
@@ -339,10 +341,13 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     }
 
     // Returns the HSM whose external key and recovery shares a new HSM gets. A cluster's first HSM gets those of another cluster.
-    private HsmRecord? FindWithExternalKey(ClusterEntry cluster) =>
-        (LocalHsmsOf(cluster.Cluster) is [_, ..] ofCluster ? ofCluster : Read().Hsms)
-            .Where(hsm => RootsOfTrust.IsExternal(hsm.RootOfTrust))
-            .MinBy(hsm => RootOfTrustFiles.IsZeroized(layout.Hsm(hsm.Id))); // prefers one that is not zeroized
+    private HsmRecord? FindWithExternalKey(ClusterEntry cluster)
+    {
+        var ofCluster = LocalHsmsOf(cluster.Cluster);
+        var candidates = ofCluster is [] ? Read().Hsms : ofCluster;
+        var withExternalKey = candidates.Where(hsm => RootsOfTrust.IsExternal(hsm.RootOfTrust));
+        return withExternalKey.MinBy(hsm => RootOfTrustFiles.IsZeroized(layout.Hsm(hsm.Id))); // Zeroized HSMs are last.
+    }
 
     // Removes what an interrupted run has left, and creates an HSM that is running, blank and certified.
     private async Task<HsmRecord> CreateFirstAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)

@@ -103,7 +103,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
             task = task with { Backup = backupId };
         }
 
-        var isLast = snapshot.Hsms.All(hsm => hsm.Hsm == task.Hsm);
+        var leavesNoHsm = snapshot.Hsms.All(hsm => hsm.Hsm == task.Hsm);
         try
         {
             await fleet.RemoveAsync(cluster, task.Hsm, task.IsLast, cancel);
@@ -116,7 +116,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         }
 
         log.HsmDeleted(task.Hsm, cluster.Cluster);
-        Change(cluster, entry => isLast ? Undeployed(WithoutTask(task, entry)) : WithoutTask(task, entry));
+        Change(cluster, entry => leavesNoHsm ? Undeployed(WithoutTask(task, entry)) : WithoutTask(task, entry));
 
         // An active cluster stays active, because its next HSM is restored from a backup.
         static ClusterEntry Undeployed(ClusterEntry entry) =>

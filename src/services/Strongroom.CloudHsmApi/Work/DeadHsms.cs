@@ -21,29 +21,33 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
     private readonly ConcurrentDictionary<string, long> _dead = new(StringComparer.Ordinal);
 
     /// <summary>Returns a check for dead HSMs if one is due in an idle, active cluster with several HSMs.</summary>
-    public Func<CancellationToken, Task>? Next(ClusterEntry cluster) =>
-        cluster is { IsDeployed: true, Stage: ClusterStage.Active, Tasks: [] }
-        && (!_looked.TryGetValue(cluster.Cluster, out var last) || time.GetElapsedTime(last) >= Interval)
-        && fleet.Read().Hsms.Count(hsm => hsm.Cluster == cluster.Cluster) > 1
-            ? cancel => LookAsync(cluster, cancel)
-            : null;
+    public Func<CancellationToken, Task>? Next(ClusterEntry cluster)
+    {
+        var wasJustChecked = _looked.TryGetValue(cluster.Cluster, out var last) && time.GetElapsedTime(last) < Interval;
+        if (cluster is not { IsDeployed: true, Stage: ClusterStage.Active, Tasks: [] } || wasJustChecked)
+        {
+            return null;
+        }
+
+        var hasSeveralHsms = fleet.Read().Hsms.Count(hsm => hsm.Cluster == cluster.Cluster) > 1;
+        return hasSeveralHsms ? cancel => LookAsync(cluster, cancel) : null;
+    }
 
     private async Task LookAsync(ClusterEntry cluster, CancellationToken cancel)
     {
         _looked[cluster.Cluster] = time.GetTimestamp();
         var snapshot = await fleet.DescribeAsync(cluster.Cluster, cancel);
-        foreach (var hsm in snapshot.Hsms.Where(hsm => hsm.State is not (null or HsmState.Failed)))
+        static bool IsDead(HsmSnapshot hsm) => hsm.State is null or HsmState.Failed; // Null: it does not answer.
+        foreach (var hsm in snapshot.Hsms.Where(hsm => !IsDead(hsm)))
         {
             _dead.TryRemove(hsm.Hsm, out _);
         }
 
-        // An HSM is dead if it is silent (null) or failed. GetOrAdd starts its timer when that is first seen.
-        var dead = snapshot.Hsms.FirstOrDefault(hsm =>
-            !hsm.IsForeign
-            && hsm.State is null or HsmState.Failed
-            && !cluster.Replaced.Contains(hsm.Hsm)
-            && time.GetElapsedTime(_dead.GetOrAdd(hsm.Hsm, _ => time.GetTimestamp())) >= ReplaceAfter
-        );
+        // The first call for an HSM starts its timer.
+        TimeSpan DeadFor(HsmSnapshot hsm) => time.GetElapsedTime(_dead.GetOrAdd(hsm.Hsm, _ => time.GetTimestamp()));
+        var dead = snapshot
+            .Hsms.Where(hsm => !hsm.IsForeign && IsDead(hsm) && !cluster.Replaced.Contains(hsm.Hsm))
+            .FirstOrDefault(hsm => DeadFor(hsm) >= ReplaceAfter);
         if (dead is null || !snapshot.Hsms.Any(hsm => hsm.IsServing) || !await MayReplaceAsync(cluster, dead, cancel))
         {
             return;

@@ -80,7 +80,7 @@ internal static class AesCipher
     private static ReadOnlyMemory<byte> ReadIv(Ttlv payload, Ttlv parameters, CipherAlgorithm algorithm, bool encrypts)
     {
         var given = payload.Find(IvCounterNonce, ItemType.ByteString)?.Bytes;
-        var randomIv = parameters.Find(RandomIv, ItemType.Boolean)?.Number; // 1 is true. Null: not given.
+        bool? randomIv = parameters.Find(RandomIv, ItemType.Boolean) is { } flag ? flag.Number == 1 : null;
         var bits = parameters.Count(IvLength);
         var size = given?.Length ?? bits / 8 ?? algorithm.IvSize;
         var minGcmSize = given is null ? Aead.NonceSize : 1;
@@ -91,12 +91,12 @@ internal static class AesCipher
             throw Refusals.Invalid($"An IV of {size} bytes does not fit the mode or IvLength.");
         }
 
-        if (given is not null && encrypts && randomIv == 1)
+        if (given is not null && encrypts && randomIv == true)
         {
             throw Refusals.Invalid("The request has an IV, but RandomIv asks the server for one.");
         }
 
-        var mayGenerate = size == 0 || (encrypts && randomIv != 0);
+        var mayGenerate = size == 0 || (encrypts && randomIv != false);
         if (given is null && !mayGenerate)
         {
             throw Refusals.Of(Reason.InvalidMessage, "This mode needs IvCounterNonce.");

@@ -65,7 +65,7 @@ public static class KmipCipher
         }
 
         var output = request.Batch.NewSecret(key.SignatureSize);
-        var length = output.Length;
+        var length = output.Length; // A ciphertext fills the buffer. Decryption reports a shorter length.
         var isDone = request.Operation == Operation.Encrypt ? key.TryEncrypt(scheme, data, output) : key.TryDecrypt(scheme, data, output, out length);
         return isDone ? output.AsMemory(0, length) : throw Failure;
     }

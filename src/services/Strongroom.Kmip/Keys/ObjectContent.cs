@@ -68,16 +68,23 @@ public static class ObjectContent
         }
 
         var asksForStoredFormat = request.Payload.Find(KeyFormatType, ItemType.Enumeration)?.Number == block?.Require(KeyFormatType).Number;
-        if (
-            asksForStoredFormat
-            || request.Payload.Choice<KeyFormat>(KeyFormatType) is not { } wanted
-            || (content.Tag, wanted) is (OpaqueObject, KeyFormat.Opaque) or (Certificate, KeyFormat.Raw or KeyFormat.X509)
-        )
+        if (asksForStoredFormat || request.Payload.Choice<KeyFormat>(KeyFormatType) is not { } wanted)
         {
             return content;
         }
 
-        var (format, material) = block is null || content.Tag == SplitKey ? throw Unsupported(wanted) : MaterialOf(content);
+        // These objects have no key block, but their bytes are already in the wanted format.
+        if ((content.Tag, wanted) is (OpaqueObject, KeyFormat.Opaque) or (Certificate, KeyFormat.Raw or KeyFormat.X509))
+        {
+            return content;
+        }
+
+        if (block is null || content.Tag == SplitKey)
+        {
+            throw Unsupported(wanted);
+        }
+
+        var (format, material) = MaterialOf(content);
         var converted = (attributes.Type, wanted) switch
         {
             _ when wanted == format => material,
@@ -125,28 +132,30 @@ public static class ObjectContent
             return Ttlv.Of(given.Tag, block);
         }
 
-        // The length says nothing about opaque bytes: Rook stores 128 of them with the length 256.
         var (format, material) = MaterialOf(given);
         if (attributes.Type == ObjectType.SymmetricKey && format is not (KeyFormat.Raw or KeyFormat.Opaque))
         {
             throw Unsupported(format);
         }
 
+        // The length says nothing about opaque bytes: Rook stores 128 of them with the length 256.
         if (attributes.Type == ObjectType.SymmetricKey && format == KeyFormat.Raw && SymmetricKeys.SizeOf(attributes) != material.Length)
         {
             throw Refusals.Invalid($"The key has {material.Length} bytes, which does not fit its Cryptographic Length.");
         }
 
         var plain = OfKey(format, material, attributes);
-        return value.Items.Length > 1 ? Ttlv.Of(given.Tag, block) : plain; // Keeps attributes in the value.
+        var valueHasAttributes = value.Items.Length > 1; // The plain form would lose them.
+        return valueHasAttributes ? Ttlv.Of(given.Tag, block) : plain;
     }
 
-    private static Ttlv Block(KeyFormat format, ReadOnlyMemory<byte> material, AttributeSet attributes) =>
-        Ttlv.Of(
-            KeyBlock,
-            Ttlv.Of(KeyFormatType, format),
-            Ttlv.Of(KeyValue, format == KeyFormat.TransparentSymmetricKey ? Ttlv.Of(KeyMaterial, Ttlv.Of(Key, material)) : Ttlv.Of(KeyMaterial, material)),
-            attributes.Type == ObjectType.SecretData ? attributes[CryptographicAlgorithm] : attributes.Require(CryptographicAlgorithm),
-            attributes.Type == ObjectType.SecretData ? attributes[CryptographicLength] : attributes.Require(CryptographicLength)
-        );
+    private static Ttlv Block(KeyFormat format, ReadOnlyMemory<byte> material, AttributeSet attributes)
+    {
+        var isTransparent = format == KeyFormat.TransparentSymmetricKey;
+        var value = isTransparent ? Ttlv.Of(KeyMaterial, Ttlv.Of(Key, material)) : Ttlv.Of(KeyMaterial, material);
+        var isKey = attributes.Type != ObjectType.SecretData;
+        var algorithm = isKey ? attributes.Require(CryptographicAlgorithm) : attributes[CryptographicAlgorithm];
+        var length = isKey ? attributes.Require(CryptographicLength) : attributes[CryptographicLength];
+        return Ttlv.Of(KeyBlock, Ttlv.Of(KeyFormatType, format), Ttlv.Of(KeyValue, value), algorithm, length);
+    }
 }

@@ -30,7 +30,8 @@ public static class SymmetricKeys
         var hasParity = IsDes3(attributes); // Each byte of a 3DES key gets odd parity through its lowest bit.
         for (var at = 0; at < key.Length; at++)
         {
-            key[at] = (byte)(random[at] ^ (hasParity ? ~byte.PopCount(random[at]) & 1 : 0));
+            var flip = hasParity ? ~byte.PopCount(random[at]) & 1 : 0; // 1 if the byte has even parity
+            key[at] = (byte)(random[at] ^ flip);
         }
 
         return ObjectContent.OfKey(KeyFormat.Raw, key, attributes);

@@ -45,8 +45,15 @@ public sealed class AttributeSet
     public void SetDefault(Ttlv value) => Set(this[value.Tag] ?? value);
 
     /// <summary>Sets a value that follows from the object's content. Throws if a different one is set.</summary>
-    public void Fix(Ttlv value) =>
-        Set(this[value.Tag]?.IsSameAs(value) == false ? throw Refusals.Invalid($"The attribute {value.Tag} does not fit the object.") : value);
+    public void Fix(Ttlv value)
+    {
+        if (this[value.Tag] is { } existing && !existing.IsSameAs(value))
+        {
+            throw Refusals.Invalid($"The attribute {value.Tag} does not fit the object.");
+        }
+
+        Set(value);
+    }
 
     public void LinkTo(LinkType type, string id) => Add(Ttlv.Of(KmipTag.Link, Ttlv.Of(KmipTag.LinkType, type), Ttlv.Of(KmipTag.LinkedObjectIdentifier, id)));
 

@@ -16,13 +16,19 @@ public static class ClientAttributes
         foreach (var attribute in given)
         {
             var isSingle = attribute.Rule is { IsMultiple: false };
-            if (isSingle && !singleValues.TryAdd(attribute.Name, attribute.Value) && !singleValues[attribute.Name].IsSameAs(attribute.Value))
+            var isRepeated = isSingle && !singleValues.TryAdd(attribute.Name, attribute.Value);
+            if (isRepeated && !singleValues[attribute.Name].IsSameAs(attribute.Value))
             {
                 throw Refusals.Of(Reason.AttributeSingleValued, $"The attribute {attribute.Name} can have only one value.");
             }
 
             set.Remove(old => old.Name == attribute.Name && (isSingle || old.Value.IsSameAs(attribute.Value)));
-            set.Add(attribute.Rule?.Settable == Settable.Never ? throw ReadOnly(attribute) : attribute);
+            if (attribute.Rule?.Settable == Settable.Never)
+            {
+                throw ReadOnly(attribute);
+            }
+
+            set.Add(attribute);
             RequireCount(set);
         }
 
@@ -53,7 +59,9 @@ public static class ClientAttributes
                 : ReadOnly(given);
         }
 
-        var changed = Find(set, given.Name, isV1 && !isAdded ? given.Index : null, current) switch
+        int? index = isV1 && !isAdded ? given.Index : null;
+        var existing = Find(set, given.Name, index, current);
+        var changed = existing switch
         {
             [_, ..] when isAdded && given.Rule is { IsMultiple: false } => throw Refusals.Of(
                 Reason.AttributeSingleValued,
@@ -77,7 +85,8 @@ public static class ClientAttributes
         var referenceTag = isV1 ? AttributeName : AttributeReference;
         var reference = current is null ? payload.Require(referenceTag) : payload.Find(referenceTag);
         var name = reference is null ? current!.Name : KmipAttribute.ReadName(reference);
-        var deleted = Find(set, name, isV1 ? payload.Count(AttributeIndex) ?? 0 : null, current);
+        int? index = isV1 ? payload.Count(AttributeIndex) ?? 0 : null;
+        var deleted = Find(set, name, index, current);
         set.Remove(deleted.Contains);
         if (deleted is [])
         {
@@ -102,16 +111,19 @@ public static class ClientAttributes
             _ => throw Refusals.Invalid($"{wrapper.Tag} must have exactly one attribute."),
         };
 
-    // Null is a custom attribute. Stricter allows only Sensitive = true (1) and Extractable = false (0).
-    private static bool IsSettable(AttributeSet set, KmipAttribute given, DateTimeOffset now) =>
-        given.Rule?.Settable switch
+    private static bool IsSettable(AttributeSet set, KmipAttribute given, DateTimeOffset now)
+    {
+        var tag = given.Value.Tag;
+        var lastState = tag == ActivationDate ? ObjectState.PreActive : ObjectState.Active;
+        var stricterValue = tag == Sensitive ? 1 : 0; // Sensitive = true, or Extractable = false
+        return given.Rule?.Settable switch
         {
-            null or Settable.Always => true,
-            Settable.BeforeDate => set.StateAt(now) <= (given.Value.Tag == ActivationDate ? ObjectState.PreActive : ObjectState.Active)
-                && !set.HasCome(given.Value.Tag, now),
-            Settable.Stricter => given.Value.Number == (given.Value.Tag == Sensitive ? 1 : 0),
+            null or Settable.Always => true, // A custom attribute has no rule.
+            Settable.BeforeDate => set.StateAt(now) <= lastState && !set.HasCome(tag, now),
+            Settable.Stricter => given.Value.Number == stricterValue,
             _ => false,
         };
+    }
 
     // Whether it counts towards the limits. The other attributes are few and small, and mostly set by the server.
     private static bool IsLimited(KmipAttribute attribute) => attribute.Rule is null or { Settable: Settable.Always } or { IsOfCertificate: true };

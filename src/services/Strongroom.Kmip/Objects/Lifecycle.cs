@@ -88,7 +88,7 @@ public static class Lifecycle
         {
             set.Set(Ttlv.Of(State, ObjectState.Compromised));
             set.SetDefault(Ttlv.Of(CompromiseDate, now));
-            set.SetDefault(set[InitialDate]!.As(CompromiseOccurrenceDate));
+            set.SetDefault(set[InitialDate]!.As(CompromiseOccurrenceDate)); // A given date replaces it below.
         }
         else
         {
@@ -128,8 +128,9 @@ public static class Lifecycle
         var set = AttributeSet.Read(old.Write());
         var isRevoked = old[RevocationReason] is not null;
         set.Remove(attribute => attribute.IsOfServer || attribute.Value.Tag is Link or Fresh || (attribute.Value.Tag == DeactivationDate && isRevoked));
-        if (now.ToUnixTimeSeconds() + offset is { } activation)
+        if (offset is { } seconds)
         {
+            var activation = now.ToUnixTimeSeconds() + seconds;
             var shift = unchecked(activation - (old[ActivationDate]?.Number ?? activation));
             foreach (var date in set.All.Where(attribute => attribute.Rule?.Settable == Settable.BeforeDate).ToArray())
             {

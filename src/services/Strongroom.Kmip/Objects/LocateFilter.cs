@@ -15,17 +15,15 @@ public sealed class LocateFilter
     public LocateFilter(Ttlv request)
     {
         // FortiGate puts its conditions into a TemplateAttribute.
-        Ttlv[] conditions =
-        [
-            .. request.All(KmipTag.Attribute),
-            .. request.Find(TemplateAttribute, ItemType.Structure)?.Only(KmipTag.Attribute).Items ?? [],
-            .. request.Find(Attributes, ItemType.Structure)?.Items ?? [],
-            .. request.Choice<GroupMember>(ObjectGroupMember) is null ? [] : new[] { Ttlv.Of(Fresh, true) },
-        ];
+        var direct = request.All(KmipTag.Attribute);
+        var inTemplate = request.Find(TemplateAttribute, ItemType.Structure)?.Only(KmipTag.Attribute).Items ?? [];
+        var inAttributes = request.Find(Attributes, ItemType.Structure)?.Items ?? [];
+        Ttlv[] onlyFresh = request.Choice<GroupMember>(ObjectGroupMember) is null ? [] : [Ttlv.Of(Fresh, true)];
+        Ttlv[] conditions = [.. direct, .. inTemplate, .. inAttributes, .. onlyFresh];
         _wanted = conditions.Select(KmipAttribute.Read).ToLookup(entry => entry.Name, entry => entry.Value);
         var mask = request.Count(StorageStatusMask) ?? 0;
         _storage = mask > 0 ? mask : Online;
-        var hasUnknownStorage = _storage >= 2 * Destroyed;
+        var hasUnknownStorage = _storage >= 2 * Destroyed; // Destroyed is the mask's highest bit.
         if (conditions.Length > MaxConditions || hasUnknownStorage || _wanted.Contains("Usage Limits"))
         {
             throw Refusals.Of(

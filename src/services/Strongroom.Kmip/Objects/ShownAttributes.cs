@@ -43,8 +43,9 @@ public sealed class ShownAttributes
             .ThenBy(attribute => attribute.Name, StringComparer.Ordinal)
             .Select(attribute => attribute.WriteName(version));
 
-    // PyKMIP fails on these attributes, and on nearly all others that are newer than KMIP 1.1. So they are sent without being named only if a
-    // client has used a newer attribute on this object. PyKMIP does not speak 2.1.
+    // Whether Get Attributes returns an attribute if the request names none. PyKMIP fails on the ones below, and on
+    // nearly all that are newer than KMIP 1.1. So most are sent only in 2.1, which PyKMIP does not speak, or if a
+    // client has used a newer attribute on this object.
     private bool IsSentUnasked(KmipAttribute attribute, int version) =>
         attribute.Value.Tag switch
         {

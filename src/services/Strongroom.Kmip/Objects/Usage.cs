@@ -34,7 +34,7 @@ public static class Usage
 
     public static bool ForbidsGet(this AttributeSet set) => set.IsFalse(Extractable) || set.IsTrue(Sensitive);
 
-    /// <summary>Lifts the ban on Get, unless the key was generated with it: then no client can depend on Get.</summary>
+    /// <summary>Allows Get again. A key that was generated with the ban keeps it, as no client needs its Get.</summary>
     public static void AllowGet(this AttributeSet set)
     {
         var staysSensitive = set.IsTrue(AlwaysSensitive);

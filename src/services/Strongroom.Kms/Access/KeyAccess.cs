@@ -176,7 +176,8 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return (grants, outlook) =>
         {
             // In the worst case, the context is empty and meets no grant's constraint. Null ignores constraints.
-            var assumed = context ?? (outlook.IsWorst && rule.Usage == KeyKinds.EncryptDecrypt ? EncryptionContext.None : null);
+            var assumesEmptyContext = outlook.IsWorst && rule.Usage == KeyKinds.EncryptDecrypt;
+            var assumed = context ?? (assumesEmptyContext ? EncryptionContext.None : null);
             var decisions = (call.Rights.Forecast(request, outlook), key.Policy.For(outlook).Decide(call.Caller, request));
             return FindRefusal(call, operation, key, assumed, decisions, grants);
         };

@@ -141,7 +141,8 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
     private JsonObject Describe(AwsCall call, KeyView current, KeyView next, string[] lacking, CancellationToken cancel)
     {
         var proposed = new KeyPermissions(call, access, next);
-        var existing = ReferenceEquals(current, next) ? proposed : new(call, access, current);
+        var hasChange = !ReferenceEquals(current, next);
+        var existing = hasChange ? new(call, access, current) : proposed;
         var callers = call.Rights.CallersOf(current.Key.Record.Account, proposed.Named.Concat(existing.Named)).ToArray();
         var page = call.Input.ContainsKey("Limit") ? AccessPage.Of(call, proposed, callers, OfClients(proposed)) : null;
         var sessions = (page?.Callers ?? callers).Where(entry => entry is { IsAnySession: false, Caller.RoleArn: not null }).Select(entry => entry.Caller);
@@ -163,7 +164,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
             report["Count"] = page.Count;
         }
 
-        if (existing != proposed)
+        if (hasChange)
         {
             KeyPermission[] before = [.. OfOwnAccount(existing), .. existing.OfOtherAccounts()];
             KeyPermission[] after = [.. ownAccount, .. otherAccounts];

@@ -44,8 +44,9 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
         return Array.Exists(access.FindPossible(CallOf(caller), _rules, _view, known), rule =>
         {
             var call = CallOf(caller);
-            return NamesFor(call, rule).Any(alias => access.Forecast(call, rule.Operation, _view, alias, new Outlook(known, rule.Action)) is null)
-                && LimitOf(call, rule, ByPolicies) is not null;
+            var outlook = new Outlook(known, rule.Action);
+            bool IsPossible(string? alias) => access.Forecast(call, rule.Operation, _view, alias, outlook) is null;
+            return NamesFor(call, rule).Any(IsPossible) && LimitOf(call, rule, ByPolicies) is not null;
         });
     }
 
@@ -68,15 +69,16 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
             select Permission(access.Principal, ByPolicies, access.Action.Split(':')[1], access.Conditions, access.Conditions, access.Denials);
         var byGrants =
             from grant in _view.Grants.ById.Values
-            where
-                grant.Grantee.Split(':').ElementAtOrDefault(4) != Key.Account
-                && (grant.GranteeId is null || grant.GranteeId == asking.Rights.IdOf(grant.Grantee))
+            let granteeAccount = grant.Grantee.Split(':').ElementAtOrDefault(4)
+            where granteeAccount != Key.Account
+            where grant.GranteeId is null || grant.GranteeId == asking.Rights.IdOf(grant.Grantee)
             let constraints = _grants.ConstraintsOf(grant)
             let denials = written.DenialsForOutsiders(Key.Account, $"kms:{grant.Operations[0]}", _view.Key.Arn)
             select Permission(Shown(grant.Grantee), ByGrant, grant.Operations[0], constraints.Words, constraints.Hash, denials);
         return byPolicy.Concat(byGrants).Distinct();
 
-        // A denial of a deleted principal applies again if the policy is saved with the name of its successor.
+        // The basis includes the deleted principals that a denial names. If a new principal gets such a name, saving
+        // the policy makes the denial apply to it.
         KeyPermission Permission(string principal, string through, string operation, string words, string basis, string denials)
         {
             var facts = string.Join(", ", FactsFor(basis + denials));
@@ -194,6 +196,8 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
             .Distinct()
             .ToArray();
         var openConditions = Array.ConvertAll(OpenConditions(call, best), source => Array.FindAll(source, words => needsCondition || IsDenial(words)));
+
+        // The decisions are not shown. They only go into the basis, by which two permissions are compared.
         var request = new PolicyRequest(rule.Action, _view.Key.Arn, call.Rights.Context);
         Outlook[] outlooks = needsCondition ? [best, worst with { IgnoresOpenDenials = true }] : [];
         var decisions =

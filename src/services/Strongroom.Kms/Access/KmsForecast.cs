@@ -33,7 +33,7 @@ internal sealed partial class KmsForecast(KmsState state, KeyAccess access)
             call.Rights.RequirePossible(action, "*");
             if (name is not null)
             {
-                access.RequireWithoutPolicy(call);
+                access.RequireWithoutPolicy(call); // ListAliases needs the key to exist, but ignores its policy.
             }
 
             return;

@@ -40,6 +40,8 @@ internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
         var seesClients = call.Rights.Decide("kms:ListKmipClients", "*") == Decision.Allowed;
         var all = state.IndexOf(call.Region, account).Keys.Copy().Select(state.Now).ToArray();
         var visible = Array.FindAll(all, key => access.AllowsReport(call, key));
+
+        // Only MaxChecked keys are checked, so those that name the principal come first.
         var ordered =
             from key in visible
             let view = KeyView.Of(state, key)

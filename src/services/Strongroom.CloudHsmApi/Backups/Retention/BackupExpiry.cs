@@ -57,8 +57,14 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
     // The backup is not deleted immediately. As in AWS, an administrator who shortened the retention period by mistake can still restore it.
     private Task ExpireAsync(BackupEntry backup)
     {
-        var isExpired = false;
         var deletion = time.GetUtcNow() + DeletionNotices.Period;
+        var isExpired = false; // Decided inside the change, on the newest record.
+        BackupEntry ScheduleIfExpired(ApiRecord record, BackupEntry entry)
+        {
+            isExpired = IsExpired(record, entry);
+            return isExpired ? entry with { State = BackupState.PendingDeletion, Deletion = deletion, DeletionCause = DeletionCause.Expired } : entry;
+        }
+
         records.ChangeSettings(backup.Content, record => record.WithBackup(backup.Backup, entry => ScheduleIfExpired(record, entry)));
         if (isExpired)
         {
@@ -67,20 +73,21 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
         }
 
         return Task.CompletedTask;
-
-        BackupEntry ScheduleIfExpired(ApiRecord record, BackupEntry entry)
-        {
-            isExpired = IsExpired(record, entry);
-            return isExpired ? entry with { State = BackupState.PendingDeletion, Deletion = deletion, DeletionCause = DeletionCause.Expired } : entry;
-        }
     }
 
     private async Task DeleteIfDueAsync(BackupEntry backup, Func<string, bool> isWriting, CancellationToken cancel)
     {
-        string? cause = null;
+        string? cause = null; // Decided inside the change, on the newest record. Null keeps the backup.
+        ApiRecord MarkIfDue(ApiRecord record) => record.WithBackup(backup.Backup, entry =>
+            {
+                cause = CauseOfDeletion(record, entry, isWriting);
+                return cause is null ? entry : entry with { IsDeleted = true };
+            });
+
         if (backup is { IsDeleted: false, State: not BackupState.Creating })
         {
-            // Another machine may just have been told to keep the backup. So a machine that can't read the repository and the cluster's settings keeps it too.
+            // Another machine may just have been told to keep the backup. So read the repository and the cluster's
+            // settings first, and keep the backup if that fails.
             await files.UpdateNoticeAsync(backup.Backup, records, time.GetUtcNow(), cancel);
             records.ChangeSettings(backup.Content, MarkIfDue);
         }
@@ -93,12 +100,6 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
         {
             await DeleteAsync(backup, cause, cancel);
         }
-
-        ApiRecord MarkIfDue(ApiRecord record) => record.WithBackup(backup.Backup, entry =>
-            {
-                cause = CauseOfDeletion(record, entry, isWriting);
-                return cause is null ? entry : entry with { IsDeleted = true };
-            });
     }
 
     // Why a backup must be deleted now; null if it must not.
@@ -136,10 +137,21 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
             .Reverse()
             .Any(newer =>
                 newer is { State: BackupState.Ready, IsDeleted: false, IsMissing: false, Damage: null }
-                && (files.RepositoryOf(newer) is null || (files.IsWaiting(newer) ? files.IsWaiting(backup) : IsReadBack(newer)))
+                && IsStoredAsSafely(newer, backup)
                 && !newer.HasMoreUnusableKeysThan(backup)
                 && (newer.HasKms == true || !MayHaveKms(backup, newer))
             );
+
+    private bool IsStoredAsSafely(BackupEntry newer, BackupEntry backup)
+    {
+        if (files.RepositoryOf(newer) is null)
+        {
+            return true;
+        }
+
+        // A backup that waits for its upload replaces only one that also waits.
+        return files.IsWaiting(newer) ? files.IsWaiting(backup) : IsReadBack(newer);
+    }
 
     // Earlier releases did not record HasKms. Then assume yes if the cluster has a KMS, or `newer` failed to copy one.
     private bool MayHaveKms(BackupEntry backup, BackupEntry newer) => backup.HasKms ?? (newer.KmsFault is not null || files.HasKms(backup.Content));

@@ -62,13 +62,16 @@ internal sealed class BackupSteps(
         {
             // A cluster that a command created gets time to be set up, unless it was restored and has a repository.
             // Only a backup there tells the original site, if it returns, that its cluster was restored elsewhere.
-            return !cluster.IsAdopted || IsPast(cluster.Created, FirstAfter) || (files.TargetOf(cluster.Region) != "" && files.IsRestored(cluster.Cluster));
+            bool HasRepository() => files.TargetOf(cluster.Region) != "";
+            var needsNoDelay = !cluster.IsAdopted || IsPast(cluster.Created, FirstAfter);
+            return needsNoDelay || (HasRepository() && files.IsRestored(cluster.Cluster));
         }
 
         var regular = records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsExtra) ?? last;
+        bool HasOtherHsms() => last.Hsms is { } known && !known.Order().SequenceEqual(HsmsOf(cluster));
         return IsPast(regular.Created, MakeEvery)
             || (last.Damage is not null && IsPast(last.Created, ReplaceDamagedAfter))
-            || last.Hsms?.Order().SequenceEqual(HsmsOf(cluster)) == false
+            || HasOtherHsms()
             || HasNewRoot(cluster)
             || HasNewRepository(cluster)
             || NeedsKms(cluster, last)
@@ -170,6 +173,9 @@ internal sealed class BackupSteps(
         var owner = cluster?.Account ?? account;
         var type = cluster?.HsmType ?? HsmTypes.Newest;
         var file = found.File;
+
+        // A file that is older than the cluster belongs to an earlier cluster with the same id.
+        var isOfThisCluster = cluster?.Created.ToUnixTimeSeconds() <= found.Written.ToUnixTimeSeconds();
         return new(found.Backup, owner, found.Region, file.Cluster, type, file.Mode, BackupState.Ready, found.Written)
         {
             Hsm = file.Hsm,
@@ -180,7 +186,7 @@ internal sealed class BackupSteps(
             Restored = Now,
             Position = found.Position,
             HasKms = file.HasKms,
-            ClusterMade = cluster?.Created.ToUnixTimeSeconds() <= found.Written.ToUnixTimeSeconds() ? cluster!.Created : null,
+            ClusterMade = isOfThisCluster ? cluster!.Created : null,
             Hsms = cluster is null ? null : HsmsOf(cluster),
         };
     }
@@ -247,8 +253,8 @@ internal sealed class BackupSteps(
             _ => IsPast(last.Created, RetryKmsAfter) && records.Current.BackupsOf(cluster).SkipLast(1).LastOrDefault()?.KmsFault is null,
         };
 
-    // The last backup is a found file without the KMS, and the last automatic one failed to include the KMS.
-    // Only another automatic backup finds out whether the servers of that missing KMS were withdrawn.
+    // Whether the last backup is a found file without the KMS, and the last automatic one failed to include the KMS.
+    // The KMS's servers may have been withdrawn since then. Only another automatic backup can find that out.
     private bool MayHaveLostKms(ClusterEntry cluster, BackupEntry last) =>
         last is { IsFound: true, HasKms: false }
         && !files.HasKms(cluster.Cluster)

@@ -39,7 +39,8 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
     private async Task StoreAsync(string region, CancellationToken cancel)
     {
         var version = files.RepositoryVersion(region);
-        if (_versions.GetOrAdd(region, version) != version)
+        var previousVersion = _versions.GetOrAdd(region, version);
+        if (previousVersion != version)
         {
             ForgetChecks(region);
         }
@@ -103,6 +104,7 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
                 return record with { StoreFaults = [.. others, fault] };
             }
 
-            return others.Length < record.StoreFaults?.Length ? record with { StoreFaults = others } : record;
+            var hadFault = others.Length < record.StoreFaults?.Length;
+            return hadFault ? record with { StoreFaults = others } : record;
         });
 }
