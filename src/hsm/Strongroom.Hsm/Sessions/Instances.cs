@@ -64,7 +64,7 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
                 _callers.Add(instance, node);
             }
 
-            node.List?.Remove(node);
+            node.List?.Remove(node); // A returning instance leaves _disconnected or _cutOff.
             node.Value.Connections++;
         }
 

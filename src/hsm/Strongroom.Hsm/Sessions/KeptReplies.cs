@@ -105,6 +105,7 @@ public sealed class KeptReplies
     /// <param name="function">The function of a repetition. Null to get any reply without a secret, even one that is not final.</param>
     public async ValueTask<bool> TryReplayAsync(ulong request, ulong? function, IBufferWriter<byte> output, CancellationToken cancel)
     {
+        // Looks again after waiting, because a request can end without a reply that is kept.
         while (true)
         {
             Task ended;
@@ -131,7 +132,7 @@ public sealed class KeptReplies
         }
     }
 
-    /// <summary>Removes expired replies. The <see cref="Sweeper"/> calls this every 30 seconds.</summary>
+    /// <summary>Ages the ended replies, and removes expired ones. The Sweeper calls this every 30 seconds.</summary>
     internal void Age() => RemoveWhere(reply => !reply.IsRunning && ++reply.Sweeps >= (reply.IsSecret ? SweepsOfSecret : SweepsOfChange));
 
     internal void ForgetSecrets() => RemoveWhere(reply => reply.IsSecret);
@@ -148,6 +149,7 @@ public sealed class KeptReplies
         }
     }
 
+    // A null function matches any. A request above _highestRequest is new, so it needs no search.
     private KeptReply? Find(ulong request, ulong? function)
     {
         for (int at = _replies.Count - 1; at >= 0 && request <= _highestRequest; at--)

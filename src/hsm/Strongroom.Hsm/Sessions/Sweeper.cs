@@ -24,6 +24,7 @@ internal sealed class Sweeper(Instances instances, ClusterView state, Committer 
             }
         }
 
+        // Deletes the expired requests in batches, until none is left or a commit fails.
         Outcome removed = Outcome.Ok;
         while (removed.IsOk && state.ExpiredRequests(Committer.ChangesPerProposal) is { Count: > 0 } expired)
         {

@@ -30,16 +30,13 @@ internal sealed class JobRules(ClusterView state, string hsm)
     /// <summary>Deletes all jobs. An older store that admins accept may lack the cancellation of a job.</summary>
     public static async Task CancelAllAsync(Committer committer, ClusterView state, CancellationToken cancel)
     {
-        Change[] jobs =
-        [
-            .. state
-                .Shared.ByName.Keys.Where(name => name.StartsWith(Prefix, StringComparison.Ordinal))
-                .Select(name => Change.Delete(SharedRecord.Prefix + name)),
-            .. state.ModuleRecords.Keys.Where(path => path.StartsWith(MarkPrefix, StringComparison.Ordinal)).Select(Change.Delete),
-        ];
-        if (jobs is not [])
+        var jobs = state.Shared.ByName.Keys.Where(name => name.StartsWith(Prefix, StringComparison.Ordinal));
+        var marks = state.ModuleRecords.Keys.Where(path => path.StartsWith(MarkPrefix, StringComparison.Ordinal));
+        var paths = jobs.Select(name => SharedRecord.Prefix + name).Concat(marks);
+        Change[] deletions = [.. paths.Select(Change.Delete)];
+        if (deletions is not [])
         {
-            await committer.CommitAsync(_ => Proposal.Write(true, jobs), cancel);
+            await committer.CommitAsync(_ => Proposal.Write(true, deletions), cancel);
         }
     }
 
@@ -59,21 +56,23 @@ internal sealed class JobRules(ClusterView state, string hsm)
     /// <summary>Returns what a change of a job needs. A mark is the record with the hash of an approved job.</summary>
     public Requirement Of(ISealedView view, SharedRecord record)
     {
+        bool isDeletion = record.Content.IsEmpty;
         if (IsOfOneHsm(record.Name))
         {
             // Any machine can continue a job, by deleting the part that has failed.
-            return record.Content.IsEmpty || record.Name.EndsWith($"/{hsm}", StringComparison.Ordinal) ? Requirement.None : new(Refusal: NotOwnPart);
+            bool isOwnPart = record.Name.EndsWith($"/{hsm}", StringComparison.Ordinal);
+            return isDeletion || isOwnPart ? Requirement.None : new(Refusal: NotOwnPart);
         }
 
         string name = record.Name[Prefix.Length..];
         if (name is not (JobNames.Restart or JobNames.Shares or JobNames.Certificates or JobNames.Repository or JobNames.Receiver))
         {
-            return record.Content.IsEmpty ? Requirement.None : throw new FormatException("this release does not know the job");
+            return isDeletion ? Requirement.None : throw new FormatException("this release does not know the job");
         }
 
         string[] marks = name == JobNames.Shares ? [MarkPrefix + name, ConsentPath] : [MarkPrefix + name];
         Requirement removesMarks = new() { Changes = [.. marks.Where(mark => view.Version(mark) is not null).Select(Change.Delete)] };
-        if (record.Content.IsEmpty)
+        if (isDeletion)
         {
             return removesMarks;
         }
@@ -85,7 +84,8 @@ internal sealed class JobRules(ClusterView state, string hsm)
 
         if ((bool?)job["is_done"] == true)
         {
-            return state.Membership.Members.Keys.All(member => HasFinished(name, member, job)) ? removesMarks : new(Refusal: Unfinished);
+            bool haveAllFinished = state.Membership.Members.Keys.All(member => HasFinished(name, member, job));
+            return haveAllFinished ? removesMarks : new(Refusal: Unfinished);
         }
 
         if (name == JobNames.Restart)
@@ -98,7 +98,8 @@ internal sealed class JobRules(ClusterView state, string hsm)
             return new(Refusal: TooOld);
         }
 
-        string operation = Describe(name, ArgumentsOf(job) ?? throw new FormatException("it has no arguments"));
+        JsonNode arguments = ArgumentsOf(job) ?? throw new FormatException("it has no arguments");
+        string operation = Describe(name, arguments);
         return new(operation) { Changes = [Change.Put(MarkPrefix + name, SHA256.HashData(record.Content.Span))] };
     }
 
@@ -118,24 +119,31 @@ internal sealed class JobRules(ClusterView state, string hsm)
     private static string Describe(string name, JsonNode arguments) =>
         name switch
         {
-            JobNames.Shares => OperationTexts.JobBeginning
-                + DescribeShares(SharedJson.Parse((string?)arguments["share_set"]) ?? throw new FormatException("it has no set")),
+            JobNames.Shares => OperationTexts.JobBeginning + DescribeShares(arguments),
             JobNames.Certificates => OperationTexts.RenewCertificates(
                 (arguments["hsms"]?.AsArray() ?? []).Select(id => (string?)id ?? ""),
                 (bool?)arguments["with_cluster"] ?? false
             ),
             JobNames.Repository =>
                 $"{OperationTexts.JobBeginning}move the backups of {arguments["region"]?.ToJsonString()} to this repository: {RetentionRules.DescribeStore(arguments["store"])}",
-            JobNames.Receiver =>
-                $"{OperationTexts.JobBeginning}send the audit logs{((bool?)arguments["calls"] == true ? " and the trail" : "")} to the receiver {arguments["name"]?.ToJsonString()} at {arguments["to"]?.ToJsonString()} {RetentionRules.ConnectionOf(arguments)}",
+            JobNames.Receiver => OperationTexts.JobBeginning + DescribeReceiver(arguments),
             _ => throw new FormatException("this release does not know the job"),
         };
 
-    // The id is a hash of the set's public key, which each HSM checks.
-    private static string DescribeShares(JsonNode set)
+    private static string DescribeReceiver(JsonNode receiver)
     {
+        string logs = (bool?)receiver["calls"] == true ? "the audit logs and the trail" : "the audit logs";
+        string nameAndAddress = $"{receiver["name"]?.ToJsonString()} at {receiver["to"]?.ToJsonString()}";
+        return $"send {logs} to the receiver {nameAndAddress} {RetentionRules.ConnectionOf(receiver)}";
+    }
+
+    // The id is a hash of the set's public key, which each HSM checks.
+    private static string DescribeShares(JsonNode arguments)
+    {
+        JsonNode set = SharedJson.Parse((string?)arguments["share_set"]) ?? throw new FormatException("it has no set");
         string[] holders = [.. (set["holders"]?.AsArray() ?? []).Select(holder => (string?)holder?["name"] ?? "")];
-        return $"replace the shares by set {(string?)set["id"]} ({(int?)set["threshold"]} of {holders.Length}), held by {OperationTexts.Escape(string.Join(", ", holders))}";
+        string summary = $"{(string?)set["id"]} ({(int?)set["threshold"]} of {holders.Length})";
+        return $"replace the shares by set {summary}, held by {OperationTexts.Escape(string.Join(", ", holders))}";
     }
 
     private bool HasFinished(string name, string member, JsonNode job) =>

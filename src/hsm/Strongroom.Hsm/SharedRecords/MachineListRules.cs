@@ -55,7 +55,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
 
     private Requirement CheckUpdate(ListedMachine before, ListedMachine after)
     {
-        // BeginsList would take a machine without HSMs for lost. Marking a machine as second can take its etcd vote.
+        // BeginsList treats a machine without HSMs as lost. Marking a machine as second can take away its etcd vote.
         bool losesHsms = HasHsm(before) && !HasHsm(after);
         bool cancelsRemoval = before.IsBeingRemoved && !after.IsBeingRemoved;
         if (losesHsms || cancelsRemoval || (after.IsSecond && !before.IsSecond))

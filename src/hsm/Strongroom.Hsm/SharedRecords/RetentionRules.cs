@@ -141,14 +141,18 @@ internal static class RetentionRules
         return $"{DescribeStore(after["store"])}, with {key}";
     }
 
-    public static string DescribeStore(JsonNode? store) =>
-        string.Join(
-            ", ",
-            from setting in store?.AsObject() ?? []
-            where setting.Value is not null
-            orderby setting.Key != "store" // Puts "store" first.
-            select $"{JsonEncodedText.Encode(setting.Key)} {(setting.Key is "s3_authorities" or "s3_secret" ? Fingerprint(setting.Value) : setting.Value!.ToJsonString())}"
-        );
+    public static string DescribeStore(JsonNode? store)
+    {
+        var settings = (store?.AsObject() ?? []).Where(setting => setting.Value is not null);
+        var storeFirst = settings.OrderBy(setting => setting.Key != "store");
+        return string.Join(", ", storeFirst.Select(setting => DescribeSetting(setting.Key, setting.Value!)));
+    }
+
+    private static string DescribeSetting(string name, JsonNode value)
+    {
+        bool showsFingerprint = name is "s3_authorities" or "s3_secret";
+        return $"{JsonEncodedText.Encode(name)} {(showsFingerprint ? Fingerprint(value) : value.ToJsonString())}";
+    }
 
     private static string Fingerprint(JsonNode? text) => $"SHA-256:{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes((string?)text ?? "")))}";
 }

@@ -56,10 +56,12 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
         }
     }
 
-    private static Requirement RefuseUnreadable(Requirement requirement) =>
-        requirement.OperationText is { } operation && (operation.Length > MaxOperationLength || operation.AsSpan().ContainsAnyExceptInRange(' ', '~'))
-            ? new(Refusal: Malformed)
-            : requirement;
+    private static Requirement RefuseUnreadable(Requirement requirement)
+    {
+        ReadOnlySpan<char> text = requirement.OperationText;
+        bool isReadable = text.Length <= MaxOperationLength && !text.ContainsAnyExceptInRange(' ', '~');
+        return isReadable ? requirement : new(Refusal: Malformed);
+    }
 
     private Requirement Judge(SharedRecord record)
     {
@@ -69,7 +71,8 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
         }
 
         string? operation = RetentionRules.FindOperationText(state.Shared, record, namesReceivers: state.Membership.CanAllRead(FormRecord.OnDemand));
-        return operation is null || jobs.Permits(record) || IsPartOfRestore(record) ? Requirement.None : new(operation);
+        bool needsApproval = operation is not null && !jobs.Permits(record) && !IsPartOfRestore(record);
+        return needsApproval ? new(operation) : Requirement.None;
     }
 
     private bool IsPartOfRestore(SharedRecord record) => clock.Now.SinceBoot < _restoreEnds && RetentionRules.IsSetByRestore(record.Name);

@@ -27,7 +27,8 @@ internal static class StolenMachines
             return null;
         }
 
-        return marked.Hsms.Any(hsm => view.Version(MemberRecord.PathOf(hsm)) is not null) ? null : TooLate;
+        bool hasMember = marked.Hsms.Any(hsm => view.Version(MemberRecord.PathOf(hsm)) is not null);
+        return hasMember ? null : TooLate;
     }
 
     /// <summary>Refuses the erasure receipt of a stolen machine's HSM, because such a removal ends no ticket.</summary>

@@ -14,6 +14,9 @@ namespace Strongroom.HsmHost.AuditForwarding;
 /// <param name="To">The receiver's address. Null in the files of 0.10.0.</param>
 internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOffset? Opened = null, string? To = null)
 {
+    /// <summary>The beginning of the log.</summary>
+    public static readonly ForwardPosition Start = new(0, 0);
+
     public static string FileOf(StateDirectory state, ForwardSettings receiver) => state.File($"audit-forward-{receiver.Name}.json");
 
     /// <summary>A position for another address does not count, because a new receiver can get an old name.</summary>
@@ -22,11 +25,11 @@ internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOff
         try
         {
             var saved = JsonSerializer.Deserialize(File.ReadAllBytes(path), HsmJson.Default.ForwardPosition);
-            return saved is not null && (saved.To ?? to) == to ? saved : new(0, 0);
+            return saved is not null && (saved.To is null || saved.To == to) ? saved : Start;
         }
         catch (Exception e) when (e is IOException or JsonException or UnauthorizedAccessException)
         {
-            return new(0, 0); // Without a readable file, forwarding starts at the beginning of the log.
+            return Start;
         }
     }
 
@@ -42,7 +45,7 @@ internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOff
             if (reader is null)
             {
                 var oldestSegment = await feed.NextAsync(0, cancel);
-                return oldestSegment > Segment; // Then this segment was only deleted as one of the oldest.
+                return oldestSegment > Segment; // If all segments are newer, this one was deleted as one of the oldest.
             }
 
             return reader.Next() == SegmentStep.Record

@@ -42,7 +42,7 @@ internal sealed class ForwardedAuditLog : IForwardedLog
         if (_follower is null)
         {
             var continuesFromSaved = await _savedPosition.IsInAsync(_feed, cancel);
-            _reached = continuesFromSaved ? _savedPosition : new(0, 0);
+            _reached = continuesFromSaved ? _savedPosition : ForwardPosition.Start;
             _follower = new(_feed, _reached.Segment, _reached.Sequence);
         }
 
@@ -55,7 +55,7 @@ internal sealed class ForwardedAuditLog : IForwardedLog
             var message = ForwardedMessage.Of(item);
             if (item.Entry?.Event.Sequence is { } number)
             {
-                // The events in between were deleted or damaged before they were read.
+                // A gap in the numbers means that events were deleted or damaged before they were read.
                 if (lastSequence > 0 && number > lastSequence + 1)
                 {
                     var json = string.Create(CultureInfo.InvariantCulture, $$"""{"first":{{lastSequence + 1}},"last":{{number - 1}}}""");

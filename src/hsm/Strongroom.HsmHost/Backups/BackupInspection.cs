@@ -11,7 +11,7 @@ internal static class BackupInspection
     /// <returns>Null if the secret does not open the backup.</returns>
     public static async Task<InspectBackupReply?> RunAsync(InspectBackupRequest request, RootKey ownRoot, CancellationToken cancel)
     {
-        var isOpeningRoot = false;
+        var isOpeningRoot = false; // Tells the catch block whether the key file or the backup has failed.
         try
         {
             using var reader = BackupReader.Open(request.Path);

@@ -107,7 +107,7 @@ internal sealed class BackupReader : IDisposable
         _file.Position = _firstPagePosition;
         for (ulong number = 0; ; number++)
         {
-            var frame = ReadFrame();
+            var frame = ReadFrame(); // One byte for the kind, and then the encrypted page.
             var kind = frame.Length > 0 ? frame[0] : (byte)0;
             var page = frame.Length > 0 ? seal.TryOpenPage(kind, number, frame.AsSpan(1)) : null;
             if (page is null || kind is not (BackupSeal.Page or BackupSeal.End or BackupSeal.KmsPage or BackupSeal.FilePart))
@@ -151,7 +151,7 @@ internal sealed class BackupReader : IDisposable
         try
         {
             var reader = new CborReader(page, CborConformanceMode.Canonical);
-            var count = (reader.ReadStartArray() ?? 0) / 2;
+            var count = (reader.ReadStartArray() ?? 0) / 2; // Each record is two items: its path and its content.
             var records = new List<StoredRecord>(); // A backup has no revisions, so each record gets revision 1.
             for (var i = 0; i < count; i++)
             {

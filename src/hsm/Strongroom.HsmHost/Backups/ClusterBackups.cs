@@ -39,6 +39,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         CancellationToken cancel
     )
     {
+        // A backup with the KMS needs its domain keys. Wait until this HSM has got them from another one.
         var began = clock.GetTimestamp();
         while (kms is { HasKms: true } && !cluster.Module.KmsServers.IsHolder)
         {
@@ -193,6 +194,8 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
             },
             cancel
         );
+
+        // The keys at the start of the file must still fit the copied records. A StoreException repeats the backup.
         using var tokenKeysNow = tokenKeyItem.Read();
         if (tokenKeysNow is not null && (tokenKeys is null || !tokenKeysNow.Span.SequenceEqual(tokenKeys.Span)))
         {

@@ -36,8 +36,9 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
             var place = new StoreLocation(Location);
             if (!await place.ExistsAsync(cancel))
             {
-                // A KMS without these files has not started to serve yet.
-                if (Files.Any(file => Path.GetFileName(file.Name) is "anchor" or "had-records.json"))
+                // A KMS has no records before it first serves. These files show that it has served.
+                var hasServed = Files.Any(file => Path.GetFileName(file.Name) is "anchor" or "had-records.json");
+                if (hasServed)
                 {
                     throw new StateException($"the KMS's records are missing from {place.Name}");
                 }
@@ -68,7 +69,9 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
         using var keys = module.KeyTokens.OwnRecordKeys() ?? throw new StateException("the cluster lacks the secret that opens the KMS's records");
         try
         {
-            return (await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), keys, Check, cancel)).Records;
+            var pages = reader.ReadAsync(seal, BackupSeal.KmsPage, cancel);
+            var verified = await StoreCopy.VerifyAsync(pages, keys, NoteIfUnusable, cancel);
+            return verified.Records;
         }
         catch (Exception damaged) when (damaged is StoreException or JsonException)
         {
@@ -76,7 +79,7 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
             throw new StateException($"the KMS's records are damaged: {damaged.Message}");
         }
 
-        void Check(string path, byte[] content)
+        void NoteIfUnusable(string path, byte[] content)
         {
             if (!KmsKeyRecord.IsUsable(path, content, module.KeyTokens.Opens))
             {

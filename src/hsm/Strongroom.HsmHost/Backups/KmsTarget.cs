@@ -28,7 +28,8 @@ internal sealed record KmsTarget(string Location, string Folder)
             return;
         }
 
-        if (Location.StartsWith(Folder + "/", StringComparison.Ordinal) && Path.GetDirectoryName(Location) is { } records && Directory.Exists(records))
+        var isInFolder = Location.StartsWith(Folder + "/", StringComparison.Ordinal);
+        if (isInFolder && Path.GetDirectoryName(Location) is { } records && Directory.Exists(records))
         {
             foreach (var leftover in Directory.GetFiles(records, Path.GetFileName(Location) + "*"))
             {
@@ -37,7 +38,8 @@ internal sealed record KmsTarget(string Location, string Folder)
         }
 
         var place = new StoreLocation(Location);
-        if (!isRepeated && place.Folder is not null && await place.ExistsAsync(cancel))
+        var isDatabase = place.Folder is not null; // TakeAsync moves the records in an etcd aside instead.
+        if (!isRepeated && isDatabase && await place.ExistsAsync(cancel))
         {
             throw new StateException(
                 $"a KMS has its records at {place.Name} already. If a restore was interrupted, remove them ({place.Removal}) and try again"

@@ -78,6 +78,8 @@ internal static class AnchoredStore
         try
         {
             store = await new StoreLocation(state).OpenAsync(cancel);
+
+            // With a TPM, the store must also contain the head that the TPM's counter protects.
             if (RootFile.Find(state.Path)?.Tpm is { } tpm && new RollbackCounter(state.Path, tpm, root).ReadHead() is { } head)
             {
                 anchor.Remember(head.Position, head.Hash);

@@ -96,9 +96,9 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
         CancellationToken cancel
     )
     {
-        SealedStore? opened = null;
+        SealedStore? opened = null; // Set by OpenStoreAsync, which Module.OpenAsync calls.
         Module? module = null;
-        SecretBuffer? epochKey = null;
+        SecretBuffer? epochKey = null; // Set by BeginEpoch, if it begins one.
         var forkFiles = new ForkFiles(state.Path);
         var witnesses = new Witnesses(state, root, hardware, identity);
         try
@@ -189,13 +189,14 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
                 members = [.. members, OpenCluster.Self(state, root, hardware, identity.Cluster, clock.GetUtcNow())];
             }
 
-            var removesHsms = !accepted.IsOfBackup && stored.ExceptBy(members.Select(member => member.Hsm), member => member.Hsm).Any();
+            var memberIds = members.Select(member => member.Hsm);
+            var removesHsms = !accepted.IsOfBackup && stored.Any(member => !memberIds.Contains(member.Hsm));
             return (new EpochKeys(state, root, hardware, identity).Write(epoch, epochKey.Span, members, endsTickets: removesHsms), members);
         }
 
         async Task<SealedStore> OpenStoreAsync(IRecordConsumer consumer, CancellationToken token)
         {
-            HeadId ownHead = default;
+            HeadId ownHead = default; // Set by PrepareAsync, when the anchor is open.
             try
             {
                 return opened = await AnchoredStore.OpenAsync(state, root, identity, consumer, decision?.Accepted, PrepareAsync, token);

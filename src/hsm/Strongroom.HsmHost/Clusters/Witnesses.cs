@@ -66,7 +66,8 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
 
         var question = new HeadQuestion(state.Hsm.Hsm, hardware, identity);
         var others = members.Where(member => member.Hsm != state.Hsm.Hsm);
-        var answers = await Task.WhenAll(others.Select(other => question.AskAsync(other, certificate, ownHead.IsOfCommit ? ownHead : default, cancel)));
+        var head = ownHead.IsOfCommit ? ownHead : default; // Only the head of a commit can be in another store.
+        var answers = await Task.WhenAll(others.Select(other => question.AskAsync(other, certificate, head, cancel)));
         return [.. answers.OfType<SeenHead>()];
     }
 }

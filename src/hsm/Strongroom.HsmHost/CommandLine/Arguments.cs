@@ -83,12 +83,16 @@ internal sealed class Arguments
             if (Switches.GetValueOrDefault(verb, []).Contains(option))
             {
                 parsed._switches.Add(option);
+                continue;
             }
-            else if (!required.Contains(option) && !Optional.GetValueOrDefault(verb, []).Contains(option))
+
+            if (!required.Contains(option) && !Optional.GetValueOrDefault(verb, []).Contains(option))
             {
                 throw new UsageException($"{verb} has no option {option}");
             }
-            else if (i + 1 == arguments.Length || !parsed._values.TryAdd(option, arguments[++i]))
+
+            i++; // The option's value.
+            if (i == arguments.Length || !parsed._values.TryAdd(option, arguments[i]))
             {
                 throw new UsageException($"{option} needs one value, once");
             }

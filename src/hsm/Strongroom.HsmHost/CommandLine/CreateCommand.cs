@@ -18,8 +18,8 @@ internal static class CreateCommand
         fips?.Load();
         SecretArena.Initialize();
         SelfTests.Run();
-        var like = arguments.Find("--like") is { } other ? FindRootFile(other) : null;
-        var choice = ReadChoice(arguments, default, like);
+        var template = arguments.Find("--like") is { } other ? FindRootFile(other) : null;
+        var choice = ReadChoice(arguments, default, template);
         var path = Path.GetFullPath(arguments["--state"]);
         var store = arguments["--store"];
         var location = store.Contains("://", StringComparison.Ordinal) ? store : Path.GetFullPath(store);
@@ -35,8 +35,8 @@ internal static class CreateCommand
         var passphrase = choice.Kind.HasPassphrase() ? PassphraseInput.ReadNew(hsm.Hsm, arguments.Has("--passphrase-stdin")) : default;
         using var clearedOnExit = new ClearedBytes(passphrase);
 
-        // With other types, the new HSM does nothing until somebody has unsealed it. That shows that its passphrase or shares work.
-        if (choice.Kind.HasRecoveryShares() && choice.NeedsProofOfShares(like, arePresentSharesGiven: false))
+        // Recovery shares are not used until an emergency, so test them now. The first unsealing tests other secrets.
+        if (choice.Kind.HasRecoveryShares() && choice.NeedsProofOfShares(template, arePresentSharesGiven: false))
         {
             RequireRecoveryShares(choice.Kind, choice.Set!, hsm.Hsm, arguments.Has("--passphrase-stdin"));
         }

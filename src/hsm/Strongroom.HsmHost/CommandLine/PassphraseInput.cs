@@ -152,7 +152,7 @@ internal static class PassphraseInput
         _ = Console.KeyAvailable; // turns off the echo before the prompt appears
         Console.Error.Write(prompt);
         var length = 0;
-        var characterStarts = new Stack<int>();
+        var characterStarts = new Stack<int>(); // For Backspace, because a character can have several bytes.
         Span<char> character = stackalloc char[1];
         while (length <= MaxLength)
         {

@@ -17,7 +17,9 @@ internal static class ProvisionCommand
         await using var results = Console.OpenStandardOutput();
         await using var secrets = SecretPipe.Shared;
         using var steps = new BinaryReader(pipe);
-        var endOfOwnSecret = 0;
+        var endOfOwnSecret = 0; // The place in the input at which the new HSM's secret ends.
+
+        // A step is one byte with its number of words, and then the words. A 0 or the end of the pipe ends the steps.
         for (var wordCount = pipe.ReadByte(); wordCount > 0; wordCount = pipe.ReadByte())
         {
             var words = Enumerable.Range(0, wordCount).Select(_ => steps.ReadString()).ToArray();

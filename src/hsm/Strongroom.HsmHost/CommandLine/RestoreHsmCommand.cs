@@ -79,14 +79,40 @@ internal static class RestoreHsmCommand
             throw new UsageException("--kms-store and --kms-files must be used together");
         }
 
-        Task<string?> SendAsync(ReadOnlyMemory<byte> passphrase) =>
-            kmsStore is not null
-                ? OwnRequests.SendAsync<RestoreWithKmsRequest, RestoreWithKmsReply>(
-                    arguments["--state"],
-                    new RestoreWithKmsRequest(path, passphrase, rootKey, reader.Header.HasKms ? kmsStore : "", Path.GetFullPath(kmsFiles!))
-                )
-                : OwnRequests.SendAsync<RestoreRequest, RestoreReply>(arguments["--state"], new RestoreRequest(path, passphrase, rootKey));
-        var isUnusable = false;
+        var fromPipe = arguments.Has("--passphrase-stdin");
+        var secrets = reader.Header.RootOfTrust switch
+        {
+            "passphrase" => PassphraseInput.ReadExisting(fromPipe, $"Passphrase of {reader.Header.Hsm}, which made the backup: "),
+            "shares" =>
+            [
+                TryExternalKey(arguments["--state"], reader) ?? ShareInput.ReadEnough(ShareSlot.Decode(reader.Opener).Set, fromPipe, "to open the backup"),
+            ],
+            _ => [default], // One attempt without a secret, because the key file opens the backup.
+        };
+        var isUnusable = false; // Set by CheckAndSendAsync.
+        var refused = await PassphraseInput.SendEachAsync(secrets, atLeast is null ? SendAsync : CheckAndSendAsync);
+        if (refused is null)
+        {
+            await Console.Error.WriteLineAsync("restored; it serves once an admin has accepted it");
+            return 0;
+        }
+
+        await Console.Error.WriteLineAsync($"strongroom-hsm: {refused}");
+        return isUnusable ? UnusableExitCode : 1;
+
+        Task<string?> SendAsync(ReadOnlyMemory<byte> passphrase)
+        {
+            var state = arguments["--state"];
+            if (kmsStore is null)
+            {
+                return OwnRequests.SendAsync<RestoreRequest, RestoreReply>(state, new(path, passphrase, rootKey));
+            }
+
+            var location = reader.Header.HasKms ? kmsStore : ""; // Empty: restore only the settings.
+            var request = new RestoreWithKmsRequest(path, passphrase, rootKey, location, Path.GetFullPath(kmsFiles!));
+            return OwnRequests.SendAsync<RestoreWithKmsRequest, RestoreWithKmsReply>(state, request);
+        }
+
         async Task<string?> CheckAndSendAsync(ReadOnlyMemory<byte> passphrase)
         {
             var (found, refusal) = await OwnRequests.CallAsync<InspectBackupRequest, InspectBackupReply>(arguments["--state"], new(path, passphrase, rootKey));
@@ -110,25 +136,5 @@ internal static class RestoreHsmCommand
 
             return await SendAsync(passphrase);
         }
-
-        var fromPipe = arguments.Has("--passphrase-stdin");
-        var secrets = reader.Header.RootOfTrust switch
-        {
-            "passphrase" => PassphraseInput.ReadExisting(fromPipe, $"Passphrase of {reader.Header.Hsm}, which made the backup: "),
-            "shares" =>
-            [
-                TryExternalKey(arguments["--state"], reader) ?? ShareInput.ReadEnough(ShareSlot.Decode(reader.Opener).Set, fromPipe, "to open the backup"),
-            ],
-            _ => [default],
-        };
-        var refused = await PassphraseInput.SendEachAsync(secrets, atLeast is null ? SendAsync : CheckAndSendAsync);
-        if (refused is null)
-        {
-            await Console.Error.WriteLineAsync("restored; it serves once an admin has accepted it");
-            return 0;
-        }
-
-        await Console.Error.WriteLineAsync($"strongroom-hsm: {refused}");
-        return isUnusable ? UnusableExitCode : 1;
     }
 }

@@ -73,8 +73,10 @@ internal static class RunCommand
                 // The process was told to stop while it waited for the store.
             }
 
-            if (await Task.WhenAny(stopCause.Task, hsm.Failed, hsm.Restarts.Planned) == hsm.Failed)
+            var firstEnd = await Task.WhenAny(stopCause.Task, hsm.Failed, hsm.Restarts.Planned);
+            if (firstEnd == hsm.Failed)
             {
+                // A failed HSM stays for a while, so that it can still report its cause, or be zeroized.
                 Task ended = Task.WhenAny(stopCause.Task, hsm.Zeroizing.Zeroized);
                 await ended.WaitAsync(FailedLingers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (hsm.Zeroizing.IsZeroizing)

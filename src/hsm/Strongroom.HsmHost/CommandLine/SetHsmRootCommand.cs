@@ -31,6 +31,8 @@ internal static class SetHsmRootCommand
         var usesPassphrase = presentRoot.Kind.HasPassphrase() && !usesShares;
         var namesPcrsOrShares = arguments.Find("--pcrs") is not null || arguments.Find("--share-set") is not null;
         var keepsPassphrase = usesPassphrase && choice.Kind == presentRoot.Kind && namesPcrsOrShares;
+
+        // The secrets that this change does not need stay empty. Without a passphrase, the request is sent once.
         Memory<byte>[] passphrases = [default];
         Memory<byte> shares = default;
         Memory<byte> newPassphrase = default;

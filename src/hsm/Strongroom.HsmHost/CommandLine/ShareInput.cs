@@ -57,7 +57,9 @@ internal static class ShareInput
                 return null;
             }
 
-            if (line.Text.Span.Trim(" \t"u8) is [not (byte)'#', ..] text)
+            // Empty lines and comments are skipped.
+            var text = line.Text.Span.Trim(" \t"u8);
+            if (!text.IsEmpty && text[0] != '#')
             {
                 return SecretBuffer.CopyOf(text);
             }

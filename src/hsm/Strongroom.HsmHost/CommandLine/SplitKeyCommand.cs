@@ -11,13 +11,14 @@ internal static class SplitKeyCommand
     public static int Run(Arguments arguments)
     {
         var holders = arguments["--holders"].Split(',', StringSplitOptions.TrimEntries).Select(ParseHolder).ToArray();
-        if (holders.Length > ShareSet.MaxHolders || holders.DistinctBy(holder => holder.Name, StringComparer.OrdinalIgnoreCase).Count() < holders.Length)
+        var differentNames = holders.DistinctBy(holder => holder.Name, StringComparer.OrdinalIgnoreCase).Count();
+        if (holders.Length > ShareSet.MaxHolders || differentNames < holders.Length)
         {
             throw new ShareException($"--holders takes up to {ShareSet.MaxHolders} different names");
         }
 
         var keys = holders.Select(holder => holder.Card?.Sha256 ?? holder.Protection).Where(key => key is not (null or ShareFiles.ByPassword));
-        if (keys.CountBy(key => key!).Any(key => key.Value > 1))
+        if (keys.GroupBy(key => key).Any(sameKeys => sameKeys.Count() > 1))
         {
             throw new ShareException("two holders have the same age key or card, so one person would have two shares. Give each holder their own key");
         }

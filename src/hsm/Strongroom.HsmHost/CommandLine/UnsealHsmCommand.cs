@@ -43,8 +43,8 @@ internal static class UnsealHsmCommand
         {
             var publicText = PublicText.Describe(forms[0].Span);
             var isGuess = !isUnattended && publicText is null; // A person gave it, and it can be a passphrase.
-            var needsNoTrial = isGuess && forms.Length == 1;
-            var rightForm = needsNoTrial ? null : await FindRightFormAsync(state, forms, isGuess);
+            var needsLocalTrial = !isGuess || forms.Length != 1;
+            var rightForm = needsLocalTrial ? await FindRightFormAsync(state, forms, isGuess) : null;
             if (rightForm is not null || isGuess)
             {
                 return await OwnRequests.SendAsync<UnsealRequest, UnsealReply>(state, new UnsealRequest(rightForm ?? forms[0]));
@@ -94,8 +94,9 @@ internal static class UnsealHsmCommand
             }
         }
 
+        // Each round gives one share to all waiting HSMs. A person can try again after a refusal, but a pipe can't.
         var isAnyAccepted = false;
-        var isLastRefused = false;
+        var isLastRefused = false; // Whether any HSM has refused the latest share.
         while (waiting.Count > 0 && !(fromPipe && isLastRefused))
         {
             using var text = ShareInput.Read(fromPipe, $"Share of {set.Summary}, or Enter to stop: ");

@@ -26,7 +26,8 @@ internal static class ZeroizeHsmCommand
             throw new StateException($"{state} contains {found}, not {hsm}; nothing was zeroized");
         }
 
-        var refusal = TellAsync(state, new ZeroizeRequest(hsm, reason));
+        // Tell the process, but destroy the files without waiting for its answer.
+        var telling = TellAsync(state, new ZeroizeRequest(hsm, reason));
         string? trouble;
         try
         {
@@ -34,12 +35,13 @@ internal static class ZeroizeHsmCommand
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            await WaitForAnswerAsync(refusal);
+            await WaitForAnswerAsync(telling);
             throw new StateException($"{hsm} was not completely zeroized: {failed.Message}", failed);
         }
 
-        await WaitForAnswerAsync(refusal);
-        if (!refusal.IsCompleted || await refusal is not null)
+        await WaitForAnswerAsync(telling);
+        var isSilentOrRefuses = !telling.IsCompleted || await telling is not null;
+        if (isSilentOrRefuses)
         {
             var also = trouble is null ? "" : $". Also, {trouble}";
             trouble = $"its process did not confirm it and may still have keys in memory. Kill that process{also}";

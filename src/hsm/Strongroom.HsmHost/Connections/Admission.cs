@@ -30,6 +30,7 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
             limit = FindReachedLimit();
             if (limit is not null)
             {
+                // Each limit can evict a slow handshake. Only the limit on connections can evict an idle connection.
                 var idleBefore = Environment.TickCount64 - (long)limits.IdleAfter.TotalMilliseconds;
                 evicted = FindSlowHandshake(idleBefore) ?? (limit == counters.ConnectionLimit ? FindIdle(idleBefore) : null);
                 limit.Count(isEvicted: evicted is not null);

@@ -188,7 +188,8 @@ internal sealed class DataConnection : IAsyncDisposable
             while (_peer.Ending is null)
             {
                 var fromThisFrame = rest;
-                if (!Frames.TryTake(ref rest, out var frame, _peer.Caller is null ? _hsm.Limits.FirstFrame : ProtocolLimits.Frame))
+                var maxFrame = _peer.Caller is null ? _hsm.Limits.FirstFrame : ProtocolLimits.Frame;
+                if (!Frames.TryTake(ref rest, out var frame, maxFrame))
                 {
                     break;
                 }
@@ -198,10 +199,10 @@ internal sealed class DataConnection : IAsyncDisposable
                     await CatchUpForTicketAsync(frame.First);
                 }
 
-                if (!Serve(frame.First))
+                isFull = !TryServe(frame.First);
+                if (isFull)
                 {
-                    rest = fromThisFrame;
-                    isFull = true;
+                    rest = fromThisFrame; // Too many requests are running, so the frame stays in the input.
                     break;
                 }
 
@@ -251,7 +252,7 @@ internal sealed class DataConnection : IAsyncDisposable
     }
 
     /// <returns>False if the limit on running requests is reached. Then the frame is served later.</returns>
-    private bool Serve(ReadOnlyMemory<byte> frame)
+    private bool TryServe(ReadOnlyMemory<byte> frame)
     {
         _exchange.Start(frame);
         var head = _exchange.Head;
@@ -289,7 +290,7 @@ internal sealed class DataConnection : IAsyncDisposable
 
         // Wait only for events that this thread logs. Other requests of the same instance log events on other threads. A signature must not
         // wait for the disk because a key is wrapped at the same time.
-        var mark = AuditRequests.MarkOfThread;
+        var markBefore = AuditRequests.MarkOfThread;
         try
         {
             var served = function.ServeAsync(_exchange, _stopping);
@@ -306,7 +307,7 @@ internal sealed class DataConnection : IAsyncDisposable
             _exchange.RefuseAfterFailure();
         }
 
-        _repliesReportEvents |= AuditRequests.MarkOfThread != mark;
+        _repliesReportEvents |= AuditRequests.MarkOfThread != markBefore;
         return true;
     }
 

@@ -34,7 +34,8 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
         var page = new List<WireSharedRecord>();
         var bytes = 0;
         var isFull = false;
-        var wanted = version == request.Known ? [] : records.Where(record => string.CompareOrdinal(record.Name, request.After) > 0);
+        var isUpToDate = version == request.Known;
+        var wanted = isUpToDate ? [] : records.Where(record => string.CompareOrdinal(record.Name, request.After) > 0);
         foreach (var record in wanted)
         {
             isFull = page.Count == PageRecords || bytes >= PageBytes;
@@ -56,7 +57,7 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
     {
         var module = Serving ?? throw new NotNowException(NotServing);
 
-        // Admins may have approved the request at another HSM a moment ago.
+        // This reads the store, because admins may have approved the request at another HSM a moment ago.
         await module.FindStoreTroubleAsync(cancel);
         var service = (Hsm.Settings.QuorumService)Math.Min(request.Service, int.MaxValue);
         if (!request.Create)

@@ -51,7 +51,7 @@ internal sealed class TrailFunctions(RunningHsm running)
             (ulong)anchor.Time.ToUnixTimeSeconds(),
             anchor.Chain.ToArray()
         ));
-        return new("", [.. anchors]);
+        return new(Cause: "", [.. anchors]);
     }
 
     public async Task<ListDeparturesReply> ListDeparturesAsync(CancellationToken cancel)

@@ -113,8 +113,8 @@ public static partial class ClosedStart
         ReadFirstEnvironment()
             .Split('\0', StringSplitOptions.RemoveEmptyEntries)
             .Select(text => text.Split('=', 2))
-            .GroupBy(pair => pair[0])
-            .ToDictionary(pairs => pairs.Key, pairs => pairs.First() is [_, var value] ? value : "");
+            .DistinctBy(pair => pair[0]) // If a name occurs twice, its first value counts.
+            .ToDictionary(pair => pair[0], pair => pair is [_, var value] ? value : "");
 
     private static unsafe string ReadFirstEnvironment()
     {

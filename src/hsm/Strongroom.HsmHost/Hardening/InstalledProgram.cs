@@ -39,9 +39,10 @@ internal sealed partial class InstalledProgram(string path)
     {
         var folder = System.IO.Path.GetDirectoryName(path)!;
         string[] folders = ClosedStart.Runtime is { } runtime ? [folder, runtime] : [folder];
-        string[] module = fips is null ? [] : [fips.Module, fips.Config];
-        var changeable = folders.Select(RootOnlyFiles.FindChangeableIn).Concat(module.Select(RootOnlyFiles.FindChangeable));
-        if (changeable.OfType<string>().FirstOrDefault() is { } file)
+        string[] fipsFiles = fips is null ? [] : [fips.Module, fips.Config];
+        var inFolders = folders.Select(RootOnlyFiles.FindChangeableIn);
+        var changeable = inFolders.Concat(fipsFiles.Select(RootOnlyFiles.FindChangeable));
+        if (changeable.FirstOrDefault(found => found is not null) is { } file)
         {
             return $"users other than root can change {file}";
         }

@@ -20,6 +20,7 @@ internal static partial class RootOnlyFiles
         FindChangeable(folder)
         ?? Directory.EnumerateFileSystemEntries(folder, "*", SearchOption.AllDirectories).Select(FindChangeable).FirstOrDefault(found => found is not null);
 
+    // Walks down from "/", and returns the first part that is missing, not owned by root, or changeable by others.
     private static string? Walk(string path, int linksLeft)
     {
         var names = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
@@ -44,13 +45,15 @@ internal static partial class RootOnlyFiles
 
             if (new FileInfo(next).LinkTarget is { } target)
             {
-                return linksLeft == 0 ? next : Walk(string.Join('/', [Path.Combine(reached, target), .. names[(i + 1)..]]), linksLeft - 1);
+                var throughTarget = string.Join('/', [Path.Combine(reached, target), .. names[(i + 1)..]]);
+                return linksLeft == 0 ? next : Walk(throughTarget, linksLeft - 1);
             }
 
             reached = next;
         }
 
-        return ReadStatus(reached) is (Root, var mode) && (mode & OthersWrite) == 0 ? null : reached;
+        var isRootOnly = ReadStatus(reached) is (Root, var mode) && (mode & OthersWrite) == 0;
+        return isRootOnly ? null : reached;
     }
 
     // Only the owner can replace a file in a sticky folder such as /tmp.

@@ -169,6 +169,7 @@ internal sealed partial class ClusterIdentity
             return [];
         }
 
+        // See PrepareRenewal for the parts of the item.
         using var renewal = state.ReadSealed(root, RenewalItem);
         var rest = renewal.Span;
         var certificates = Pem.Certificates(NextText(ref rest), RenewalItem, 1 + CustomerCa.MaxCertificates);

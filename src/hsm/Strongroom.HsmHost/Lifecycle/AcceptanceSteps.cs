@@ -66,9 +66,10 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         );
 
     /// <summary>Checks passwords before a procedure changes anything. See CheckAdmins in docs/reference/protocol.md.</summary>
+    /// <param name="copy">The path of a copy of the store. Empty: this HSM's own store.</param>
     public async Task<Outcome> CheckAdminsAsync(IReadOnlyList<AdminCredential> credentials, string copy, CancellationToken cancel)
     {
-        // `copy` is the path of a copy of the store, or empty. While the HSM serves, it must not bypass the lockout.
+        // While the HSM serves, it ignores the copy, so that nobody can bypass the lockout with one.
         if (running is { State: HsmState.Active, Cluster: { } cluster } && await cluster.Module.FindStoreTroubleAsync(cancel) is null)
         {
             return await cluster.Module.AdminPasswords.CheckAsync(credentials, cancel);

@@ -38,7 +38,8 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                     _ => throw new IdentityException($"{mode} is not a mode: FIPS or NON_FIPS"),
                 };
                 var clearing = new InterruptedCreation(state, root).TryClearAsync(new(cluster), cancel);
-                if (!await StoreLocation.RefuseIfAwayAsync(clearing))
+                var isStoreClear = await StoreLocation.RefuseIfAwayAsync(clearing);
+                if (!isStoreClear)
                 {
                     await new StoreLocation(state).RequireAbsentAsync("a creation on another HSM was interrupted before it showed the activation code", cancel);
                 }

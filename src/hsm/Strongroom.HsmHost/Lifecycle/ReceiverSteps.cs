@@ -47,7 +47,8 @@ internal sealed class ReceiverSteps(StateDirectory state, RunningHsm running, St
             stop
         );
 
-    // Deleting a receiver needs no approvals if another one has its address. So that one must work.
+    // True if the cluster's settings no longer have the receiver's address, or if a working receiver has it too.
+    // The other receiver must work, because a deletion needs no approvals while the address remains.
     private bool MayStop(ForwardSettings receiver)
     {
         if (running is not { Cluster: { } cluster, Service: { } service })
@@ -67,7 +68,8 @@ internal sealed class ReceiverSteps(StateDirectory state, RunningHsm running, St
         var written = state.ReadSettingsAgain();
         foreach (var receiver in state.Hsm.Audit.Forward)
         {
-            if (written.Audit.Forward.Any(other => other.Name == receiver.Name && other.To == receiver.To) || !MayStop(receiver))
+            var isInFile = written.Audit.Forward.Any(other => other.Name == receiver.Name && other.To == receiver.To);
+            if (isInFile || !MayStop(receiver))
             {
                 continue;
             }

@@ -60,7 +60,10 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
             );
             HardwareProof.RequireRenewal(identity.OwnerCertificate, request.Owner, request.OwnerRoot, "owner's", clock.GetUtcNow());
             HardwareProof.RequireRenewal(identity.ManufacturerCertificate, request.Manufacturer, request.ManufacturerRoot, "manufacturer's", clock.GetUtcNow());
-            await (Renews(request.Owner, identity.OwnerCertificate) ? OfIdentityAsync(request) : Task.CompletedTask);
+            if (Renews(request.Owner, identity.OwnerCertificate))
+            {
+                await OfIdentityAsync(request);
+            }
         }
 
         // All HSMs share the cluster's certificate. Do not replace one that admins have installed since the job began.
@@ -78,7 +81,11 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
         }
 
         var renewed = await Certificates.RenewAsync(vouching, mandate, certificate, anchor, cancel);
-        await (renewed.IsOk ? cluster.Module.Audit.RecordAsync(AuditOperation.RenewCertificate, "by a job") : ValueTask.CompletedTask);
+        if (renewed.IsOk)
+        {
+            await cluster.Module.Audit.RecordAsync(AuditOperation.RenewCertificate, "by a job");
+        }
+
         return renewed;
     }
 

@@ -54,6 +54,8 @@ internal sealed class RootOfTrustSteps(
             async () =>
             {
                 _ = running.Unsealed();
+
+                // The start of the audit event. The new root of trust is appended on success, and `wanted` on failure.
                 var change = $"root of trust of {state.Hsm.Hsm}: from {trust.Current.Name} to ";
                 var wanted = RootOfTrustKinds.Find(request.RootOfTrust)?.Name() ?? "an unknown type";
                 var previous = trust.Current;
@@ -148,8 +150,8 @@ internal sealed class RootOfTrustSteps(
         }
     }
 
-    // Requires the present shares or the admins' approval for other shares, another TPM or another external key. With
-    // these, a caller who has only proven that it may start the HSM could open its backups or its key.
+    // A change to other shares, another TPM or another external key needs the present shares or the admins' approval.
+    // Otherwise a caller who may only start the HSM could choose ones of its own, and open the backups or the root key.
     // Returns the external key's variables as admins have approved them, or null if the change needs no approval.
     private async Task<string?> RequireHoldersAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
     {
@@ -197,6 +199,8 @@ internal sealed class RootOfTrustSteps(
         if (choice.NeedsProofOfShares(trust.Current.Described, arePresentSharesGiven: !request.Shares.IsEmpty))
         {
             ShareSlot.RequireWorking(choice.Set!, request.NewShares.Span, state.Hsm.Hsm);
+
+            // If the present shares were given too, record the holders' consent, which a job needs at the other HSMs.
             var notesHolders = !request.Shares.IsEmpty && jobs is not null;
             if (notesHolders && await jobs!.NoteHoldersAsync(oldSet!.Statement, choice.Set!.Statement, cancel) is { IsOk: false } failed)
             {
@@ -205,7 +209,7 @@ internal sealed class RootOfTrustSteps(
         }
     }
 
-    // Returns warnings about what the earlier secret still opens.
+    // Returns warnings about what the earlier secret still opens. A warning that does not apply is null.
     private async Task<string?[]> ChangeAsync(
         SetRootOfTrustRequest request,
         RootChoice choice,

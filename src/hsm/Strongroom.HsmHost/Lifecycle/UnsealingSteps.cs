@@ -40,9 +40,10 @@ internal sealed class UnsealingSteps(
         steps.RunAsync(
             async () =>
             {
-                if (running.Root is not null || !trust.Current.Kind.HasPassphrase())
+                RequireSealed();
+                if (!trust.Current.Kind.HasPassphrase())
                 {
-                    throw new NotNowException(running.Root is null ? $"this HSM has no passphrase: {running.WaitsFor.Text}" : NotSealed);
+                    throw new NotNowException($"this HSM has no passphrase: {running.WaitsFor.Text}");
                 }
 
                 if (await TryPassphraseAsync(passphrase, cancel) is not { } root)
@@ -71,11 +72,13 @@ internal sealed class UnsealingSteps(
         steps.RunAsync(
             async () =>
             {
-                if (running.Root is not null || trust.Current.Described?.Shares?.Set is not { } set)
+                RequireSealed();
+                if (trust.Current.Described?.Shares?.Set is not { } set)
                 {
-                    throw new NotNowException(running.Root is null ? $"this HSM has no shares: {running.WaitsFor.Text}" : NotSealed);
+                    throw new NotNowException($"this HSM has no shares: {running.WaitsFor.Text}");
                 }
 
+                // Add throws for a wrong share. So the first valid share begins the collection and its time limit.
                 var shares = _shares ?? new GivenShares(set);
                 var holder = shares.Add(text.Span).Name;
                 if (_shares is null)
@@ -154,6 +157,14 @@ internal sealed class UnsealingSteps(
         }
     }
 
+    private void RequireSealed()
+    {
+        if (running.Root is not null)
+        {
+            throw new NotNowException(NotSealed);
+        }
+    }
+
     private async Task OpenWithAsync(Func<RootKey?> open, CancellationToken cancel)
     {
         RootKey? root = null;
@@ -189,7 +200,8 @@ internal sealed class UnsealingSteps(
         }
 
         running.WaitsFor = SealedCause();
-        if (earlierTrouble is null || earlierTrouble != trust.Trouble)
+        var isAlreadyLogged = earlierTrouble is not null && earlierTrouble == trust.Trouble;
+        if (!isAlreadyLogged)
         {
             Log.Sealed(logger, running.WaitsFor.Text, state.Path);
         }

@@ -37,7 +37,7 @@ internal sealed class HeadComparison(
     public void Start(Func<CancellationToken, Task> announce, bool isShared, ILogger logger)
     {
         var began = clock.GetTimestamp();
-        _comparing = Task.Run(() => FollowAsync(() => module.OwnCommits + CountPeriods(), AnnounceAndCompareAsync, logger, clock, _stopping.Token));
+        _comparing = Task.Run(() => FollowAsync(CountReasons, AnnounceAndCompareAsync, logger, clock, _stopping.Token));
 
         async Task AnnounceAndCompareAsync()
         {
@@ -45,8 +45,12 @@ internal sealed class HeadComparison(
             await CompareWithAllAsync();
         }
 
-        // The first period ends at once if there is something to announce.
-        ulong CountPeriods() => isShared ? (ulong)((clock.GetElapsedTime(began) + (lost.Count > 0 ? Period - Interval : default)) / Period) : 0;
+        // Each own commit is a reason to compare. With a shared store, each period that has passed is one too.
+        ulong CountReasons()
+        {
+            var headStart = lost.Count > 0 ? Period - Interval : TimeSpan.Zero; // A recovery is announced at once.
+            return module.OwnCommits + (isShared ? (ulong)((clock.GetElapsedTime(began) + headStart) / Period) : 0);
+        }
     }
 
     /// <summary>Answers the question of another HSM.</summary>
@@ -83,12 +87,12 @@ internal sealed class HeadComparison(
     /// <param name="written">Returns how often this HSM has written.</param>
     internal static async Task FollowAsync(Func<ulong> written, Func<Task> compare, ILogger logger, TimeProvider clock, CancellationToken stopping)
     {
-        var comparedAt = written();
+        var comparedWrites = written();
         while (true)
         {
             await Task.Delay(Interval, clock, stopping);
             var writes = written();
-            if (writes == comparedAt)
+            if (writes == comparedWrites)
             {
                 continue;
             }
@@ -96,7 +100,7 @@ internal sealed class HeadComparison(
             try
             {
                 await compare();
-                comparedAt = writes;
+                comparedWrites = writes;
             }
             catch (Exception failed) when (!stopping.IsCancellationRequested)
             {

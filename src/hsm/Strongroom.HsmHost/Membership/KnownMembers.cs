@@ -46,6 +46,8 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
         var keyByHsm = Read(Item);
         keyByHsm[state.Hsm.Hsm] = ownKey;
         var trusted = keyByHsm.ToDictionary(entry => entry.Key, entry => StoredOrFormer(entry.Key, entry.Value));
+
+        // A member is trusted if a trusted one has admitted it. Each new one can have admitted others, so search again.
         while (stored.FirstOrDefault(member => !trusted.ContainsKey(member.Hsm) && IsEndorsed(member)) is { } next)
         {
             trusted.Add(next.Hsm, next);
@@ -101,7 +103,7 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
         try
         {
             var reader = new CborReader(item.Span.ToArray(), CborConformanceMode.Canonical);
-            var count = ((reader.ReadStartArray() ?? 1) - 1) / 2;
+            var count = ((reader.ReadStartArray() ?? 1) - 1) / 2; // After the format, each HSM has an id and a key.
             if (reader.ReadInt32() != Format)
             {
                 throw new StateException($"{state.File(name)} has the format of another version");

@@ -50,7 +50,7 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
         }
     }
 
-    /// <summary>Returns the ticket as a client gets it.</summary>
+    /// <summary>Puts the notice in front of a ticket, if there is a notice whose length fits into one byte.</summary>
     public ReadOnlyMemory<byte> AddTo(ReadOnlyMemory<byte> ticket) =>
         module.SharedRecords.Find(Record) is { Length: > 0 and <= byte.MaxValue } notice
             ? (byte[])[Mark, (byte)notice.Length, .. notice.Span, .. ticket.Span]
@@ -89,8 +89,8 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     // Skips the mark, the length and the notice, if the ticket begins with them.
     private static int StartOfSealed(ReadOnlySpan<byte> ticket) => ticket is [Mark, var length, ..] && ticket.Length >= length + 2 ? length + 2 : 0;
 
-    // Returns the signer and epoch of a valid notice with an epoch above this one, or null. Only a present member
-    // counts. Otherwise a client, or a machine that was removed, could stop the cluster.
+    // Returns the signer and epoch of a valid notice whose epoch is higher than `above`, or null. The signer must be a
+    // present member. Otherwise a client, or a machine that was removed, could stop the cluster.
     private (string Hsm, ulong Epoch)? Verify(ReadOnlyMemory<byte> notice, ulong above)
     {
         if (notice.IsEmpty)

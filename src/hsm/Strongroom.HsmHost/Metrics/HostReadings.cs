@@ -8,8 +8,9 @@ internal static class HostReadings
     /// <summary>Returns when and how soon each certificate expires. For a chain, the first to expire counts.</summary>
     public static IEnumerable<Counter> Expiries(IEnumerable<CertificateExpiry> certificates, DateTimeOffset now)
     {
-        foreach (var first in certificates.GroupBy(expiry => expiry.Name).Select(expiries => expiries.MinBy(expiry => expiry.NotAfter)!))
+        foreach (var chain in certificates.GroupBy(expiry => expiry.Name))
         {
+            var first = chain.MinBy(expiry => expiry.NotAfter)!;
             var label = $"{{certificate=\"{first.Name}\"}}";
             var notAfter = (ulong)Math.Max(0, first.NotAfter.ToUnixTimeSeconds());
             var warning = (ulong)TimeSpan.FromDays(first.Warning(now)).TotalSeconds;

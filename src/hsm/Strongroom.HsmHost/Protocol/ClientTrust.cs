@@ -44,6 +44,7 @@ internal sealed class ClientTrust : IDisposable
             Array.ForEach(sentCertificates, encoded => certificates.Add(X509CertificateLoader.LoadCertificate(encoded)));
             if (certificates is [var leaf, ..])
             {
+                // IsValidUnder adds a fault for each anchor that does not fit.
                 var anchor = _module.Mtls.Anchors.FirstOrDefault(anchor => IsValidUnder(leaf, certificates, anchor, faults));
                 client = new(anchor, IsHsm: anchor is null && clusterKey.SequenceEqual(leaf.PublicKey.ExportSubjectPublicKeyInfo()));
             }
@@ -62,6 +63,7 @@ internal sealed class ClientTrust : IDisposable
             return client;
         }
 
+        // A fault under the client's own CA says more than one about another CA, so it comes first.
         var likeliestFault = faults.OrderBy(fault => fault.IsOfOtherCa).FirstOrDefault().Text;
         throw new TlsException(likeliestFault ?? "the cluster enforces mTLS, and the client sent no certificate");
     }

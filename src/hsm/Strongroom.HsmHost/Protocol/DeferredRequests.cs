@@ -72,6 +72,7 @@ internal sealed class DeferredRequests(
                 await CatchUpAndServeAsync(function, frame, exchange);
             }
 
+            // Serving the request above may have found that its key is slow, and left the work to the compute pool.
             if ((slowKey ?? exchange.SlowKey) is { } key)
             {
                 await ComputePool.Shared.TurnOf(exchange.Caller, key);

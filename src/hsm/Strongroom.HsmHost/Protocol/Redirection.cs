@@ -25,7 +25,7 @@ internal sealed class Redirection(Func<bool> hasOtherHsms, Func<bool> mayOthersL
 
     private readonly ConcurrentDictionary<(InstanceKey, ulong Request), int> _redirections = new();
 
-    /// <summary>Returns the refusal as the client gets it.</summary>
+    /// <summary>Returns the refusal as the client gets it. <c>Behind.Rv</c> makes the client try another HSM.</summary>
     /// <param name="version">The client's version of the protocol. Version 1 has only the return values of PKCS#11.</param>
     /// <param name="request">The request's id, which stays the same when the client repeats it.</param>
     public Cause Apply(Cause cause, Function function, ulong version, CallingInstance? caller = null, ulong request = 0)
@@ -52,7 +52,7 @@ internal sealed class Redirection(Func<bool> hasOtherHsms, Func<bool> mayOthersL
             return cause with { Rv = Behind.Rv };
         }
 
-        // The client's other calls still work here, so it must not lose its session keys or operations by leaving.
+        // At a limit of this HSM, redirect only a client that would lose no session keys or operations by leaving.
         var continuesOperation = function is Function.Update or Function.Finish;
         if (OwnLimits.Contains(cause) && !continuesOperation && caller is { HasStateToLose: false })
         {

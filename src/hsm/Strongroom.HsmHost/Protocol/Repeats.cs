@@ -14,6 +14,8 @@ internal static partial class Repeats
     public static async ValueTask<bool> BeginAsync(Exchange exchange, Keeping keeping, CancellationToken cancel)
     {
         var replies = RepliesOf(exchange, keeping);
+
+        // Repeats if the earlier attempt has ended without a final reply. Then this attempt may begin.
         while (replies is not null && !TryBegin(exchange, replies, keeping.Kind))
         {
             if (await replies.TryReplayAsync(exchange.Head.Id, (ulong)exchange.Head.Function, exchange.Output, cancel))
@@ -48,7 +50,8 @@ internal static partial class Repeats
 
         // These two answers are not final: by the next attempt, the store may work again or know the result.
         var isFinal = rv != Redirection.Behind.Rv && rv != Rv.DeviceError;
-        kept.Reply.Owner.End(kept.Reply, isRefusedLogin ? default : frame.Span, isFinal);
+        var frameToKeep = isRefusedLogin ? ReadOnlySpan<byte>.Empty : frame.Span;
+        kept.Reply.Owner.End(kept.Reply, frameToKeep, isFinal);
     }
 
     public static async ValueTask<Outcome<GetLostReplyReply>> GetLostReplyAsync(Exchange exchange, GetLostReplyRequest request, CancellationToken cancel)

@@ -48,6 +48,8 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
         {
             // Wait for the log before waiting to write. Otherwise this reply would also wait for the events of other requests.
             await SettleAuditAsync(tellsOfEvents ? peer.Caller : null);
+
+            // The last of the waiting writers flushes for all of them.
             Interlocked.Increment(ref _waitingWriters);
             await _lock.WaitAsync(CancellationToken.None);
             try

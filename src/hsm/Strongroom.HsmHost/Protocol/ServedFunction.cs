@@ -184,7 +184,8 @@ internal abstract class ServedFunction
         public override async ValueTask ServeAsync(Exchange exchange, CancellationToken stopping)
         {
             var request = exchange.Reader.Fields<TRequest>();
-            using var room = ReserveRoom(exchange, request is PermitRightsRequest rights ? Encoding.UTF8.GetByteCount(rights.Act) : 0);
+            var textBytes = request is PermitRightsRequest rights ? Encoding.UTF8.GetByteCount(rights.Act) : 0;
+            using var room = ReserveRoom(exchange, textBytes);
             exchange.Answer(room is null ? Refusals.AuditFull : await handler(exchange, request, stopping));
         }
     }

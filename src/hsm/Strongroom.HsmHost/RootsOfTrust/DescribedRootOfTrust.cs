@@ -50,7 +50,8 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
         var parameters = choice.Kind.HasPassphrase() ? PassphraseRootOfTrust.NewParameters(passphrase).Encoded.ToArray() : null;
         using var passphraseKey = await StretchAsync(parameters, passphrase, cancel);
-        using var secret = choice is { Device: null, External: null } ? null : SecretBuffer.Random(Aead.KeySize);
+        var hasTpmOrExternalKey = choice.Device is not null || choice.External is not null;
+        using var secret = hasTpmOrExternalKey ? SecretBuffer.Random(Aead.KeySize) : null;
         using var wrapping = CreateWrappingKey(secret, passphraseKey, hsm);
         var shares = choice.Set is null ? null : ShareSlot.Seal(choice.Set, root, hsm);
         try

@@ -31,12 +31,13 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
             );
         }
 
-        if ((device ?? pcrs) is not null && !kind.HasTpm())
+        if ((device is not null || pcrs is not null) && !kind.HasTpm())
         {
             throw new StateException($"the root of trust {kind.Name()} uses no TPM. Leave out --tpm and --pcrs, or choose tpm2 or tpm2+passphrase");
         }
 
-        var key = ChooseKey(kind, external.Name, external.VariablesFile, existing?.Kind == kind ? existing.External?.Key : null);
+        var existingKey = existing?.Kind == kind ? existing.External?.Key : null;
+        var key = ChooseKey(kind, external.Name, external.VariablesFile, existingKey);
         set ??= kind.HasShares() ? existing?.Shares?.Set : null;
         if (kind.HasShares() && set is null)
         {
@@ -68,8 +69,12 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
     /// <summary>Whether holders must first show their shares: for a new set, or if only shares will unseal.</summary>
     /// <param name="present">The root of trust that the HSM has, or from which it takes its set.</param>
     /// <param name="arePresentSharesGiven">Whether the same command checks the shares of <paramref name="present"/>.</param>
-    public bool NeedsProofOfShares(RootFile? present, bool arePresentSharesGiven) =>
-        Set is not null && (Set.Statement != present?.Shares?.Set.Statement || (Kind == RootOfTrustKind.Shares && !arePresentSharesGiven));
+    public bool NeedsProofOfShares(RootFile? present, bool arePresentSharesGiven)
+    {
+        var isNewSet = Set is not null && Set.Statement != present?.Shares?.Set.Statement;
+        var onlySharesUnseal = Set is not null && Kind == RootOfTrustKind.Shares;
+        return isNewSet || (onlySharesUnseal && !arePresentSharesGiven);
+    }
 
     public override string ToString()
     {

@@ -28,8 +28,10 @@ internal abstract class RootOfTrust
     /// <remarks><c>strongroom evidence create</c> reads it there.</remarks>
     public string AddTo(string version)
     {
-        var root = $"; root of trust {Name}{(Described?.Tpm is { } tpm ? $", PCRs {tpm.PcrList}" : "")}";
-        return version[..Math.Min(version.Length, RecordLayout.MaxTextLength - "version ".Length - root.Length)] + root;
+        var pcrs = Described?.Tpm is { } tpm ? $", PCRs {tpm.PcrList}" : "";
+        var suffix = $"; root of trust {Name}{pcrs}";
+        var maxVersionLength = RecordLayout.MaxTextLength - "version ".Length - suffix.Length;
+        return version[..Math.Min(version.Length, maxVersionLength)] + suffix;
     }
 
     /// <param name="configured">The type in hsm.json. It applies only if there is no root.json.</param>

@@ -63,12 +63,11 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
             throw new ShareException($"this share has a typing error{place}: its checksum is wrong. Enter it again");
         }
 
-        var decimalDigits = bytes.Span[SetSize];
-        return new Share(
-            Convert.ToHexStringLower(bytes.Span[..SetSize]),
-            (10 * (decimalDigits >> 4)) + (decimalDigits & 15),
-            SecretBuffer.CopyOf(bytes.Span.Slice(SetSize + 1, Size))
-        );
+        // The share's number is written in decimal, so each half of its byte is one digit.
+        var numberByte = bytes.Span[SetSize];
+        var number = (10 * (numberByte >> 4)) + (numberByte & 15);
+        var set = Convert.ToHexStringLower(bytes.Span[..SetSize]);
+        return new Share(set, number, SecretBuffer.CopyOf(bytes.Span.Slice(SetSize + 1, Size)));
     }
 
     /// <summary>Returns the public SHA-256 by which the set recognises this share.</summary>

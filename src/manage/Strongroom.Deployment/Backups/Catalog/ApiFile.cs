@@ -93,7 +93,8 @@ public sealed class ApiFile : IDisposable
                 return SharedChoices.MarkChanged(record, changedHere, cluster, isFinal: !store.HasOtherMachines);
             }
 
-            var changed = record;
+            // Take the other machines' choices, share this machine's earlier ones, and then make and share the change.
+            var changed = record; // Set by the lambda, which may run several times.
             store.Change(shared =>
             {
                 var followed = SharedChoices.Follow(record, cluster, shared);

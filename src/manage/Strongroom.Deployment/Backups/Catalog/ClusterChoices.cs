@@ -31,14 +31,10 @@ internal sealed class ClusterChoices(ClusterEntry entry) : SharedChoices
     protected override string Combine(string json)
     {
         var other = Read(json);
-        return Write(
-            new(
-                entry.IsAdopted ? other.HsmType : entry.HsmType,
-                Math.Max(other.RetentionDays, entry.RetentionDays),
-                [.. other.Tags.UnionBy(entry.Tags, tag => tag.Key)],
-                SubnetsWith(other)
-            )
-        );
+        var hsmType = entry.IsAdopted ? other.HsmType : entry.HsmType;
+        var retentionDays = Math.Max(other.RetentionDays, entry.RetentionDays);
+        var tags = other.Tags.UnionBy(entry.Tags, tag => tag.Key);
+        return Write(new(hsmType, retentionDays, [.. tags], SubnetsWith(other)));
     }
 
     protected override ApiRecord KeepAsLongAs(ApiRecord record, string? json)

@@ -20,10 +20,15 @@ public static class Ownership
         TakeFromReplaced(records, new ApiRecordFile(layout), account);
 
         // Move the files first. If this is interrupted, the record still shows that the backups have no account.
-        var movedIds = records
-            .Current.Backups.Where(backup => backup.Account == Nobody && new RegionFiles(layout).TryMove(backup, region))
-            .Select(backup => backup.Backup)
-            .ToHashSet();
+        var movedIds = new HashSet<string>();
+        foreach (var backup in records.Current.Backups.Where(backup => backup.Account == Nobody))
+        {
+            if (new RegionFiles(layout).TryMove(backup, region))
+            {
+                movedIds.Add(backup.Backup);
+            }
+        }
+
         records.Change(record =>
         {
             if (!record.Clusters.Any(NeedsOwner) && record.Backups.All(backup => backup.Account != Nobody))

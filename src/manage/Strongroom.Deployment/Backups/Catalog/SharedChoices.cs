@@ -62,14 +62,15 @@ internal abstract class SharedChoices
         foreach (var choices in ListChoices(record, cluster))
         {
             var stored = choices.Find(shared);
-            if (choices.IsDeleted && stored is not null && !(choices.IsRemovalGuarded && ClusterRecords.HasQuorum(shared)))
+            var hasObsoleteRecord = choices.IsDeleted && stored is not null;
+            if (hasObsoleteRecord && !(choices.IsRemovalGuarded && ClusterRecords.HasQuorum(shared)))
             {
                 shared = shared.Without(SharedValue.Kind, value => value.Name == choices.Name);
             }
             else if (choices.NeedsCommit(stored))
             {
                 var json = choices.Decide(stored) == MergeStep.Conflict ? choices.Combine(stored!.Json!) : choices.Json;
-                var isNew = choices.Mark is not { IsChanged: false };
+                var isNew = choices.Mark is null or { IsChanged: true };
                 var next = SharedValue.After(stored, choices.Mark?.Revision ?? 0, isNew, choices.Name, json);
                 record = choices.Take(record, json, new(next.Revision));
                 shared = shared.With(SharedValue.Kind, next);
@@ -85,7 +86,8 @@ internal abstract class SharedChoices
     {
         var earlier = ListChoices(before, cluster).ToDictionary(choices => choices.Name, choices => choices.Json);
         var marked = after;
-        foreach (var choices in ListChoices(after, cluster).Where(choices => earlier.GetValueOrDefault(choices.Name) != choices.Json))
+        var changed = ListChoices(after, cluster).Where(now => earlier.GetValueOrDefault(now.Name) != now.Json);
+        foreach (var choices in changed)
         {
             SharingMark? mark = isFinal ? new(choices.Mark?.Revision ?? 0, IsChanged: true) : null;
             marked = choices.Take(marked, choices.Json, mark);

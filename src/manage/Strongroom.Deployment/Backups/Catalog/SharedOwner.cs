@@ -32,6 +32,7 @@ internal static class SharedOwner
             return record;
         }
 
+        // The value is the JSON string "ACCOUNT REGION".
         var owner = shared.Find(SharedValue.Kind, Name)?.Json?.Trim('"').Split(' ');
         if (owner is not [var account, var region])
         {

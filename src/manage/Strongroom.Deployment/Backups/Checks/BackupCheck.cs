@@ -22,7 +22,7 @@ public sealed class BackupCheck
     private readonly Layout _layout;
     private readonly DeployedCluster _cluster;
     private readonly DateTimeOffset _now;
-    private readonly ulong _epoch;
+    private readonly ulong _epoch; // The highest epoch of the serving HSMs. ulong.MaxValue if none is known to serve.
     private readonly ApiRecord _record;
     private readonly RegionFiles _regions;
     private readonly string _region;
@@ -86,10 +86,13 @@ public sealed class BackupCheck
         var manual = ReadManual();
         var lastAutomatic = _restorable.LastOrDefault(IsUsable)?.Created;
         var completeManual = manual.Where(file => IsComplete(file.Backup.HasKms));
+
+        // With a repository, only the backups in it count.
         var lastManual = _repository is null ? completeManual.Max(file => file.Backup.Made) : null;
         var lastMade = new[] { lastAutomatic, lastManual }.Max();
         BackupProblem[] problems = [.. RepositoryProblems(), .. ScheduledDeletions(), .. FindOutranked(), .. UnusableKeys()];
-        if (KmsProblem(lastMade, manual.Select(file => file.Backup).MaxBy(backup => backup.Made)) is { } kmsProblem)
+        var newestManual = manual.Select(file => file.Backup).MaxBy(backup => backup.Made);
+        if (KmsProblem(lastMade, newestManual) is { } kmsProblem)
         {
             problems = [.. problems, kmsProblem];
         }

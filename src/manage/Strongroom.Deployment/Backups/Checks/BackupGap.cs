@@ -26,7 +26,8 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
         var members = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster);
         var hsms = await Task.WhenAll(members.Select(hsm => OrDefaultAsync(() => AskHsmAsync(hsm))));
         var kms = await kmsGap;
-        return new(kms.Exists || hsms.Any(hsm => hsm.Exists), kms.Keys + hsms.DefaultIfEmpty().Max(hsm => hsm.Keys));
+        var newHsmKeys = hsms.DefaultIfEmpty().Max(hsm => hsm.Keys); // All HSMs count the keys of the same store.
+        return new(kms.Exists || hsms.Any(hsm => hsm.Exists), kms.Keys + newHsmKeys);
 
         // HSMs before release 0.10 report only their keys.
         async Task<BackupGap> AskHsmAsync(HsmRecord record)

@@ -49,8 +49,8 @@ public sealed class KmsInBackups(Layout layout)
     {
         const string Otherwise = "To restore only the cluster, add --without-kms.";
         var ownKmsCluster = _kms.Read()?.Cluster;
-        var kmsCluster = FindOtherWaiting(cluster) ?? ownKmsCluster ?? cluster;
-        if (kmsCluster != cluster)
+        var kmsCluster = FindOtherWaiting(cluster) ?? ownKmsCluster;
+        if (kmsCluster is not null && kmsCluster != cluster)
         {
             throw new RefusalException(
                 $"Nothing was restored: {layout.Root} has the KMS of {kmsCluster}, and a deployment can have only one KMS.",
@@ -146,7 +146,8 @@ public sealed class KmsInBackups(Layout layout)
         var store = withKms ? await FindStoreAsync(cluster, cancel) : null;
         var hasServer = store is not null && _kms.Read()?.Cluster == cluster.Cluster;
 
-        // The first start creates the anchor, and the first rotation creates first-identity.sealed. Each happens only once, so the loop ends.
+        // Repeats if the KMS has created a file during the backup. Its first start creates the anchor, and its first
+        // rotation creates first-identity.sealed. Each happens only once, so the loop ends.
         while (true)
         {
             WireBackupFile[] files = [.. hasServer ? _servers.FindForBackup(IsNeedlessCopy) : [], .. FindSettings(cluster)];
@@ -236,7 +237,8 @@ public sealed class KmsInBackups(Layout layout)
         }
     }
 
-    // A backup has no room for a large copy, and that of a withdrawn server is outdated. The restored KMS writes the copy again from its records.
+    // Whether a backup can leave out this file, the machine's copy of the shared IAM users and settings. A large copy
+    // does not fit, and that of a withdrawn server is outdated. The restored KMS writes it again from its records.
     private bool IsNeedlessCopy(string file)
     {
         try

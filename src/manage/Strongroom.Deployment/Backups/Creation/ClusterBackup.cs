@@ -21,6 +21,8 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
         new SharedSettings(layout).CommitEdits();
         await using var control = new ControlClient(clusters.ControlSocket(hsm));
         var backup = new KmsInBackups(layout).WriteAsync(cluster, withKms, file, parts => RequestBackupAsync(control, cluster, file, parts, cancel), cancel);
+
+        // Report the progress twice a second, until the backup has ended.
         while (report is not null && await Task.WhenAny(backup, Task.Delay(TimeSpan.FromMilliseconds(500), cancel)) != backup)
         {
             try

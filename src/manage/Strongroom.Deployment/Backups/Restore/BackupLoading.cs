@@ -20,12 +20,15 @@ public sealed class BackupLoading(Layout layout, DeployedCluster cluster, IHsmCo
     {
         List<string> arguments = ["restore", "--state", state, "--backup", path, .. options.RootKeyArguments()];
         var kms = new KmsInBackups(layout);
-        if (BackupFile.Read(path).HasKms && !options.WithoutKms && kms.TryReserve(cluster, replacesKms: IsByOperator))
+        var wantsKms = BackupFile.Read(path).HasKms && !options.WithoutKms;
+        var hasReservedKms = wantsKms && kms.TryReserve(cluster, replacesKms: IsByOperator);
+        if (hasReservedKms)
         {
             arguments.AddRange("--kms-store", kms.StoreFor(cluster), "--kms-files", kms.Arrival);
         }
         else if (IsByOperator)
         {
+            // With an empty --kms-store, the HSM restores only the backup's settings into the folder.
             arguments.AddRange("--kms-store", "", "--kms-files", new RepositoriesInBackups(layout, cluster).Arrival);
         }
 

@@ -41,23 +41,23 @@ internal sealed class LostKmsServers(Layout layout, DeployedCluster cluster, IPr
 
         // If the names were not recorded, any server may have been enrolled after the restore. So a person decides.
         var ofBackup = _file.Read();
-        var areKnown = ofBackup.Length > 0;
-        var lost = areKnown ? others.Intersect(ofBackup) : others;
-        var enrolled = new Queue<string>(lost.Order(StringComparer.Ordinal));
+        var areNamesRecorded = ofBackup.Length > 0;
+        var lost = areNamesRecorded ? others.Intersect(ofBackup) : others;
+        var remaining = new Queue<string>(lost.Order(StringComparer.Ordinal));
 
         // With an etcd that Strongroom does not run, servers on other machines may have survived the HSMs.
         var mayHaveSurvived = kms.IsShared && cluster.Member is null;
-        if (askAdmins is not null && areKnown && !mayHaveSurvived && !report.Approvals.RefusesPasswords)
+        if (askAdmins is not null && areNamesRecorded && !mayHaveSurvived && !report.Approvals.RefusesPasswords)
         {
-            await WithdrawEachAsync(enrolled, askAdmins, cancel);
+            await WithdrawEachAsync(remaining, askAdmins, cancel); // Takes the withdrawn servers out of the queue.
         }
 
-        if (enrolled.Count > 0)
+        if (remaining.Count > 0)
         {
             progress.Line("These KMS servers can still use all KMS keys. Withdraw each one that is lost:");
         }
 
-        foreach (var server in enrolled)
+        foreach (var server in remaining)
         {
             progress.Command(OwnCommand.In(layout, "kms server delete", "--cluster", cluster.Cluster, server));
         }
@@ -86,8 +86,10 @@ internal sealed class LostKmsServers(Layout layout, DeployedCluster cluster, IPr
             {
                 // A second factor's signature fits only the acceptance. Here it would count like a wrong password.
                 var passwords = Array.ConvertAll(ask(), credential => credential with { Signature = null });
-                await keyChange.WithdrawAsync([servers.Peek()], passwords, cancel);
-                progress.Done($"the lost KMS server {servers.Dequeue()} may no longer use keys");
+                var server = servers.Peek();
+                await keyChange.WithdrawAsync([server], passwords, cancel);
+                servers.Dequeue();
+                progress.Done($"the lost KMS server {server} may no longer use keys");
             }
         }
         catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or RefusalException)

@@ -76,7 +76,8 @@ public sealed class RepositoryRestore(
 
         // Keep the backup that an interrupted run has accepted, although that cluster may have written newer ones.
         var interrupted = new Journal(layout).Read().Where(entry => !entry.IsPaused && (Cluster is null || entry.Cluster == Cluster));
-        Backup ??= interrupted.Select(entry => entry.Backup?.AcceptedId).FirstOrDefault(id => listed.Any(backup => backup.Id == id));
+        var acceptedIds = interrupted.Select(entry => entry.Backup?.AcceptedId);
+        Backup ??= acceptedIds.FirstOrDefault(id => listed.Any(backup => backup.Id == id));
         var candidates = ListCandidates(listed);
         var ofSameClusters = listed.Where(backup => candidates.Any(chosen => chosen.Entry?.Content == backup.Entry?.Content));
         await MoveNotice.WarnAsync(settings, ofSameClusters, progress, cancel);
@@ -90,8 +91,8 @@ public sealed class RepositoryRestore(
                 RequireUsable(backup, needsKms, skipped);
                 var thisAndOlder = candidates.SkipWhile(other => other != backup).ToArray();
                 WarnOfGaps(backup, Array.FindAll(thisAndOlder, other => other.Fault is null));
-                var later = thisAndOlder.Where(other => other.Arrived - backup.Arrived > MaxDelay).MaxBy(other => other.Arrived);
-                return await TryRestoreAsync(backup, later, key, restore, cancel);
+                var arrivedLater = thisAndOlder.Where(other => other.Arrived - backup.Arrived > MaxDelay);
+                return await TryRestoreAsync(backup, arrivedLater.MaxBy(other => other.Arrived), key, restore, cancel);
             }
             catch (UnusableBackupException unusable)
             {
@@ -108,8 +109,8 @@ public sealed class RepositoryRestore(
         );
     }
 
-    // Returns the id of the backup that an earlier run has loaded. During a drill, production writes newer ones.
-    // It does not set Backup, because a named backup is never doubtful.
+    // Returns the id of the backup that an earlier run has loaded. A repeated drill must keep it, although production
+    // writes newer ones. The id is not put into Backup, because that would turn off the check for a doubtful choice.
     private string? FindLoaded(ListedBackup[] candidates) =>
         new Journal(layout)
             .Read()
@@ -172,6 +173,7 @@ public sealed class RepositoryRestore(
         return Array.FindAll(named, backup => Cluster is null || backup.Entry is null || backup.Entry.Content == Cluster);
     }
 
+    // `later` is a backup that claims to be older but reached the repository later. It makes the choice doubtful.
     private async Task<IReadOnlyList<RefusalException>> TryRestoreAsync(
         ListedBackup backup,
         ListedBackup? later,

@@ -115,8 +115,9 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     public string ChooseRootOfTrust(HsmRecord? existing)
     {
         var root = existing?.RootOfTrust ?? input.Hsm.RootOfTrust ?? DefaultRoot(input.Backup, BackupShares.Read(input.Path));
-        var isUnchosenFile = input.Hsm.RootOfTrust is null && root == RootsOfTrust.InFile;
-        if (_options.AtLeast is not null && isUnchosenFile && input.Backup.RootOfTrust != root)
+        var isFromRepository = _options.AtLeast is not null;
+        var isFileByDefault = input.Hsm.RootOfTrust is null && root == RootsOfTrust.InFile;
+        if (isFromRepository && isFileByDefault && input.Backup.RootOfTrust != root)
         {
             throw new RefusalException(
                 $"The new HSM was created for another backup, whose root of trust is a file. The root of trust of {Path.GetFileName(input.Path)} is stronger.",
@@ -138,7 +139,8 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         }
 
         // The CloudHSM API leaves the KMS waiting, and has no entry in the journal.
-        if (IsKmsWaiting && (isSameBackup || !isRecorded) && state is HsmRunState.Unaccepted or HsmRunState.Active)
+        var hasCluster = state is HsmRunState.Unaccepted or HsmRunState.Active;
+        if (IsKmsWaiting && (isSameBackup || !isRecorded) && hasCluster)
         {
             return;
         }

@@ -90,11 +90,16 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         var lastEpoch = listed
             .Where(backup => backup.Entry is { Position.Epoch: <= MaxEpoch } entry && entry.Content == cluster.Cluster)
             .Max(backup => backup.Entry!.Position?.Epoch);
+        if (lastEpoch is null)
+        {
+            return;
+        }
+
         var clusters = new ClusterControl(layout);
-        foreach (var hsm in lastEpoch is null ? [] : clusters.Hsms(cluster))
+        foreach (var hsm in clusters.Hsms(cluster))
         {
             await using var control = new ControlClient(clusters.ControlSocket(hsm));
-            await control.SkipEpochsAsync(lastEpoch!.Value, cancel);
+            await control.SkipEpochsAsync(lastEpoch.Value, cancel);
         }
     }
 
@@ -116,6 +121,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
 
     /// <summary>Sets up the repository. Call it after <see cref="InstallKmsAsync"/>, which sets the region.</summary>
     /// <param name="takesRepositories">Whether to use the repositories and the audit settings that the backup names.</param>
+    /// <param name="source">The repository that the backup came from, and its region key. Null for a file.</param>
     public async Task InstallRepositoriesAsync(bool takesRepositories, CancellationToken cancel, (RegionRecord Store, string? Key)? source = null)
     {
         var regions = new RegionFiles(layout);

@@ -32,7 +32,7 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
     /// <param name="isChosenHere">Whether the deployment had its repository before the restore.</param>
     public async Task ChoosePlaceAsync(RegionRecord source, string? key, bool isChosenHere, CancellationToken cancel)
     {
-        RegionRecord? working = null;
+        RegionRecord? working = null; // The restored settings, if they work here.
         try
         {
             if (_regions.Read(Region) is { } restored)
@@ -58,7 +58,9 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
 
         if (working is not null)
         {
-            if (isChosenHere || IsPlaceOf(source, working.Store) || !await IsNamedByNewestBackupAsync(source, cancel))
+            var mayBeReplaced = !isChosenHere && !IsPlaceOf(source, working.Store);
+            var wasReplaced = mayBeReplaced && await IsNamedByNewestBackupAsync(source, cancel);
+            if (!wasReplaced)
             {
                 return;
             }
@@ -145,7 +147,8 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
         try
         {
             var sources = await logs.ListSourcesAsync(cancel);
-            foreach (var source in sources.Except(new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Hsm)))
+            var newHsms = new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Hsm);
+            foreach (var source in sources.Except(newHsms))
             {
                 var (pieces, growing) = await logs.ListFilesAsync(source, cancel);
                 if (growing.Max(StringComparer.Ordinal) is { } newestGrowing)

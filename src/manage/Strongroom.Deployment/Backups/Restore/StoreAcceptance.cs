@@ -85,7 +85,8 @@ public sealed class StoreAcceptance(
 
         // This comes before the wait for the KMS, which fails if the store lacks this machine's present server.
         ReturnedKmsServers.Warn(layout, cluster, hsms, progress);
-        if (failed.Length < hsms.Length && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && new EndpointFiles(layout).Exist)
+        var anyServes = failed.Length < hsms.Length;
+        if (anyServes && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && new EndpointFiles(layout).Exist)
         {
             await RequireClientCertificateAsync(hsms, cancel);
             await KmsReturn.AwaitAsync(layout, statement => ApproveForKmsAsync(statement, cancel), progress, time, cancel, _lostKeyChanges.Report);
@@ -156,7 +157,8 @@ public sealed class StoreAcceptance(
         var machines = cluster.Member is { IsRecovering: false } ? new MachineList(layout, cluster).Known : [];
         foreach (var machine in machines)
         {
-            if (await new LostSide(() => MachinePort.FindStateWithRetryAsync(machine, cancel), time).AwaitBackupAsync(cancel) is { } fork)
+            var lostSide = new LostSide(() => MachinePort.FindStateWithRetryAsync(machine, cancel), time);
+            if (await lostSide.AwaitBackupAsync(cancel) is { } fork)
             {
                 var keysNote = fork.OwnBackup is { } file ? $"Its keys stay in DIR/backups/{file} there" : "It has no backup of them yet, so keep its disk";
                 progress.Warning($"An acceptance gives up the commits that only the machine {machine.Name} has. {keysNote}.");
@@ -202,6 +204,7 @@ public sealed class StoreAcceptance(
         var isDecided = false;
         foreach (var id in hsms.Where(IsUnaccepted).OrderByDescending(AnchorOf).Select(hsm => hsm.Hsm))
         {
+            // After a decision at another HSM, give this one time to follow it.
             var settled = await AwaitSettledAsync(other => isDecided && other.Hsm == id && IsUnaccepted(other), cancel);
             var hsm = settled.First(other => other.Hsm == id);
             if (IsUnaccepted(hsm))

@@ -114,6 +114,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
                 return true;
             }
 
+            // A delete marker shows that the bucket has versions after all.
             if (string.Equals(deleted.DeleteMarker, "true", StringComparison.OrdinalIgnoreCase))
             {
                 await DeleteVersionsAsync(_prefix + name, cancel);
@@ -128,7 +129,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
             var request = new DeleteObjectsRequest
             {
                 BucketName = _bucket,
-                Objects = await FindOnlyVersionsAsync([.. names.Select(name => _prefix + name)], cancel),
+                Objects = await FindSingleVersionsAsync([.. names.Select(name => _prefix + name)], cancel),
             };
             List<DeletedObject>? deleted = null;
             try
@@ -144,6 +145,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
                 // Older servers refuse the SDK's checksum of this request.
             }
 
+            // Return the names that remain. A delete marker only hides a file, so that file remains too.
             var deletedKeys = (deleted ?? []).Where(item => item.DeleteMarker != true).Select(item => item.Key).ToHashSet();
             return [.. names.Where(name => !deletedKeys.Contains(_prefix + name))];
         });
@@ -235,7 +237,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
     }
 
     // Leaves out keys with several versions: those must be deleted in order, and a batch has no order.
-    private async Task<List<KeyVersion>> FindOnlyVersionsAsync(string[] keys, CancellationToken cancel)
+    private async Task<List<KeyVersion>> FindSingleVersionsAsync(string[] keys, CancellationToken cancel)
     {
         var first = keys.Min(StringComparer.Ordinal)!;
         var last = keys.Max(StringComparer.Ordinal)!;
