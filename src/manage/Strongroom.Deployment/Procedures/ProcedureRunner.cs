@@ -40,13 +40,18 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
 
                 var changesState = step.Kind is StepKind.Prepare or StepKind.Change;
                 var needsEntry = procedure.OptionsToContinue is not null && changesState;
-                isRecording = isRecording || (needsEntry && TryResume(procedure));
+                if (needsEntry && !isRecording)
+                {
+                    isRecording = TryResume(procedure);
+                }
+
                 if (isRecording)
                 {
                     Record(procedure, step);
                 }
 
-                var needsEntryBeforeRun = needsEntry && !isRecording && (step.Kind == StepKind.Prepare || procedure.HasBegun is not null);
+                var recordsInAdvance = step.Kind == StepKind.Prepare || procedure.HasBegun is not null;
+                var needsEntryBeforeRun = needsEntry && !isRecording && recordsInAdvance;
                 await (needsEntryBeforeRun ? RunFirstAsync(procedure, step, cancel) : RunAsync(step, cancel));
                 isRecording |= needsEntry;
             }
@@ -148,7 +153,8 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
     {
         try
         {
-            ChangeEntry(procedure, entry => entry is null ? null : entry with { Process = null }); // means: failed
+            // An entry without a process counts as failed.
+            ChangeEntry(procedure, entry => entry is null ? null : entry with { Process = null });
         }
         catch (Exception unwritten) when (unwritten is IOException or UnauthorizedAccessException)
         {

@@ -100,27 +100,27 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
         var argumentText = '\0' + string.Concat(arguments.Select(argument => argument + '\0'));
         foreach (var pid in ProcFiles.ListProcesses())
         {
-            if (pid != Environment.ProcessId && IsWanted() && Open(pid) is { } process)
+            if (pid != Environment.ProcessId && IsWanted(pid) && Open(pid) is { } process)
             {
                 // Read the command line again. Now that the process is open, another process can't get its id any more.
-                if (IsWanted())
+                if (IsWanted(pid))
                 {
                     return process;
                 }
 
                 process.Dispose();
             }
-
-            // An emulator, as on Apple's processors, can put itself before the program.
-            bool IsWanted()
-            {
-                var line = ProcFiles.ReadCommandLine(pid);
-                return line.Contains(argumentText, StringComparison.Ordinal)
-                    && line.Split('\0').Select(word => Path.GetFileName(word)).FirstOrDefault(name => !IsEmulator(name)) == program;
-            }
         }
 
         return null;
+
+        bool IsWanted(int pid)
+        {
+            // An emulator, as on Apple's processors, can put itself before the program.
+            var line = ProcFiles.ReadCommandLine(pid);
+            return line.Contains(argumentText, StringComparison.Ordinal)
+                && line.Split('\0').Select(word => Path.GetFileName(word)).FirstOrDefault(name => !IsEmulator(name)) == program;
+        }
     }
 
     /// <summary>Sends SIGTERM.</summary>

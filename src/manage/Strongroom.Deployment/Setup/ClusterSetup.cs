@@ -229,7 +229,8 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
     private async Task AwaitKmsKeysAsync(CancellationToken cancel)
     {
         var status = await new Readiness(layout, time).StartAsync(cancel);
-        foreach (var hsm in Hsms.Where(hsm => status.Hsms.Any(reported => reported.Hsm == hsm.Hsm && reported.Report.Module.LacksKmsKeys)))
+        bool LacksKeys(string id) => status.Hsms.Any(hsm => hsm.Hsm == id && hsm.Report.Module.LacksKmsKeys);
+        foreach (var hsm in Hsms.Where(hsm => LacksKeys(hsm.Hsm)))
         {
             await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel);
         }

@@ -55,7 +55,8 @@ public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimePro
 
         var files = new EndpointFiles(Layout);
         var clusters = new ClusterControl(Layout);
-        files.Write((files.Read() ?? throw EndpointFiles.Missing(Layout)) with { Address = endpoint.Address.ToString(), Port = endpoint.Port });
+        var stored = files.Read() ?? throw EndpointFiles.Missing(Layout);
+        files.Write(stored with { Address = endpoint.Address.ToString(), Port = endpoint.Port });
         new EndpointSetup(Layout, time).AddNames(["localhost", IPAddress.Loopback.ToString(), endpoint.Address.ToString()]);
         var cluster = clusters.Find(new KmsFiles(Layout).Require().Cluster);
         await Task.WhenAll(clusters.Hsms(cluster).Select(hsm => StartAsync(Provisioner, hsm, cancel)));

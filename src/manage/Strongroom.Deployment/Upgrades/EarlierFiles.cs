@@ -50,7 +50,8 @@ internal sealed class EarlierFiles(Layout layout)
     public LocalRecords? Read()
     {
         // A newer endpoint that has lost its records must not import the XKS proxy's file, which is outdated by then.
-        var xks = Exist || !Has("endpoint/endpoint.json") ? OpenJson(Xks, "xks")?["Stores"] : null;
+        var hasNewerEndpoint = !Exist && Has("endpoint/endpoint.json");
+        var xks = hasNewerEndpoint ? null : OpenJson(Xks, "xks")?["Stores"];
         if (!Exist && xks is null)
         {
             return null;
@@ -109,8 +110,10 @@ internal sealed class EarlierFiles(Layout layout)
     {
         // A withdrawn (frozen) server takes the shared identities. It loses changes that the others did not receive.
         var common = Open(Common, "common identities");
-        records = records.WithIdentities(EarlierIdentities.Read(Has(Frozen) && common is not null ? common : Open(Identities, "identities")));
-        records = records.With(SessionKey.Kind, new SessionKey(SessionKey.Current, File.ReadAllBytes(PathOf(Has(Sessions) ? Sessions : Root))));
+        var identities = Has(Frozen) && common is not null ? common : Open(Identities, "identities");
+        records = records.WithIdentities(EarlierIdentities.Read(identities));
+        var sessionKeyFile = PathOf(Has(Sessions) ? Sessions : Root);
+        records = records.With(SessionKey.Kind, new SessionKey(SessionKey.Current, File.ReadAllBytes(sessionKeyFile)));
         var endpoint = new EndpointFiles(layout).Read();
         var authority = EndpointFiles.ReadPair(PathOf(Authority), PathOf(AuthorityKey)) ?? new EndpointFiles(layout).ReadCustomerAuthority();
         records = Setting.Write(records, Setting.CommonIdentities, common is null ? null : Encoding.UTF8.GetString(common));

@@ -32,10 +32,11 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
         var files = LogFiles.Segments(folder).Where(file => new FileInfo(file.Path).Length > 0).ToDictionary(file => file.Number);
         var oldest = files.Keys.Append(uint.MaxValue).Min();
         var bytes = files.Values.Sum(file => new FileInfo(file.Path).Length);
-        OpeningRecord? next = null; // The loop goes backwards. This opens the oldest segment found so far.
+        OpeningRecord? next = null; // The first record of the oldest segment so far. The loop goes backwards.
         var newest = listedFrom ?? files.Keys.Concat(copies.Select(same => same.Key)).Max();
         for (var number = newest; number > 0; number--)
         {
+            // Once the period is covered, the size limit or the first hole ends the loop.
             var coversPeriod = next?.Time < since;
             if (number < oldest && coversPeriod && bytes >= MaxBytes)
             {

@@ -147,7 +147,8 @@ internal sealed class LogHistory
     private void TakeOfCluster(AuditEntry entry, AuditEntry? previous)
     {
         var isInPeriod = Period.Contains(entry.Event.Time);
-        if (previous is not null && previous.Event.Time - entry.Event.Time >= MinClockStep && (isInPeriod || Period.Contains(previous.Event.Time)))
+        var hasClockGoneBack = previous?.Event.Time - entry.Event.Time >= MinClockStep;
+        if (previous is not null && hasClockGoneBack && (isInPeriod || Period.Contains(previous.Event.Time)))
         {
             ClockSteps.Add((previous, entry));
         }

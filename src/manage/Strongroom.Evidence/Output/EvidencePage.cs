@@ -95,7 +95,8 @@ internal static class EvidencePage
         }
 
         page.WriteLine("<table><thead><tr><th>No.<th>Statement<th>Basis<th>Log entries</thead>");
-        foreach (var (index, statement) in section.Statements.Index().OrderBy(row => !row.Item.NeedsAttention).Take(MaxRows).OrderBy(row => row.Index))
+        var attentionFirst = section.Statements.Index().OrderBy(row => !row.Item.NeedsAttention);
+        foreach (var (index, statement) in attentionFirst.Take(MaxRows).OrderBy(row => row.Index))
         {
             var entries = statement.Entries.Take(MaxEntries).Select(entry => $"<code>{Escape(EvidenceStatement.NameOf(entry))}</code>");
             var more = statement.Entries.Count > MaxEntries ? $"<br>and {statement.Entries.Count - MaxEntries} more" : "";

@@ -19,12 +19,10 @@ internal sealed class EvidenceSeal(LogExcerpt login)
     public static EvidenceSeal? Find(HsmClient admin, IReadOnlyList<CopiedLog> logs)
     {
         var instance = AuditDigest.From(admin.InstancePublicKey.Span);
+        bool IsOwnLogin(AuditRecord record) =>
+            record is SubjectRecord { Role: (int)Wire.Role.Admin or (int)Wire.Role.Auditor } subject && subject.Instance == instance;
         return logs.Where(log => log.Report.IsIntact)
-            .Select(log =>
-                LogExcerpt.Find(LogFiles.Segments(log.Folder).TakeLast(SearchedSegments), record =>
-                    record is SubjectRecord { Role: (int)Wire.Role.Admin or (int)Wire.Role.Auditor } subject && subject.Instance == instance
-                )
-            )
+            .Select(log => LogExcerpt.Find(LogFiles.Segments(log.Folder).TakeLast(SearchedSegments), IsOwnLogin))
             .OfType<LogExcerpt>()
             .OrderBy(excerpt => excerpt.Records.Count) // verify.sh starts openssl for each record
             .Select(excerpt => new EvidenceSeal(excerpt))

@@ -19,10 +19,12 @@ internal static class KmsStatements
     /// <param name="gaps">Receives the parts of the period that the trails do not cover.</param>
     public static IEnumerable<EvidenceStatement> Calls(CollectedTrail? trail, LogHistory history, List<string> gaps)
     {
+        bool HasLog(string server) => server == trail!.Server || trail.Logs.Any(log => log.Servers.Contains(server));
+
         // A KMS that is not shared has one log, even if its server was replaced by one with another name.
         gaps.AddRange(
             history
-                .KmsServers.Where(server => trail is null || (trail.IsShared && server != trail.Server && !trail.Logs.Any(log => log.Servers.Contains(server))))
+                .KmsServers.Where(server => trail is null || (trail.IsShared && !HasLog(server)))
                 .Order(StringComparer.Ordinal)
                 .Select(server => $"The KMS server {server} has used the cluster, and its trail is not on this machine. Collect evidence there too.")
         );
@@ -37,7 +39,8 @@ internal static class KmsStatements
         history.Uncovered.AddRange(trail.Uncovered);
         Topic[] topics = [Topic.KeyCreation, Topic.KeyExport, Topic.KeyDestruction];
         var entries = topics.SelectMany(history.InPeriod).ToLookup(entry => RequestOf(entry.Event.Detail));
-        return [.. MachineStatement.Open(trail.Verdicts), .. trail.Changes.Select(call => Of(call, [.. entries[(string?)call["requestID"] ?? "none"]]))];
+        AuditEntry[] EntriesOf(JsonObject call) => [.. entries[(string?)call["requestID"] ?? "none"]];
+        return [.. MachineStatement.Open(trail.Verdicts), .. trail.Changes.Select(call => Of(call, EntriesOf(call)))];
     }
 
     /// <summary>Returns the ARN of the call's KMIP object, or else of its first key.</summary>
@@ -51,10 +54,11 @@ internal static class KmsStatements
     private static string? FindMissingKey(CollectedTrail trail, LogHistory history)
     {
         var requests = trail.Changes.Select(call => (string?)call["requestID"]).ToHashSet();
+        bool Covers(CollectedTrail.Log log, DateTimeOffset at) => at >= log.Oldest - MaxDelay && at <= log.Newest + MaxDelay;
         return history
             .InPeriod(Topic.KeyCreation)
             .Where(entry => entry.Event.Operation == AuditOperation.MakeKeyToken && (!trail.IsShared || entry.Subject.User == trail.Server))
-            .Where(entry => !trail.Logs.Any(log => log.Oldest - MaxDelay <= entry.Event.Time && entry.Event.Time <= log.Newest + MaxDelay))
+            .Where(entry => !trail.Logs.Any(log => Covers(log, entry.Event.Time)))
             .Select(entry => (entry.Event.Time, Request: RequestOf(entry.Event.Detail)))
             .Where(call => call.Request.Length > 0 && !requests.Contains(call.Request))
             .Select(call => $"The KMS generated a key at {Period.Text(call.Time)}, but its trail does not cover that time. Choose a later --since.")

@@ -38,7 +38,8 @@ internal sealed partial class LogCoverage(LogHistory history)
             yield break;
         }
 
-        if (history.FirstEntries.GetValueOrDefault(log.Hsm)?.Event is { Sequence: > 1 } first && !(first.Time <= _period.Since))
+        var first = history.FirstEntries.GetValueOrDefault(log.Hsm)?.Event;
+        if (first is { Sequence: > 1 } && (_period.Since is null || first.Time > _period.Since))
         {
             var cause = first.Time <= history.ExpiredBefore ? GapCause.Expired : GapCause.Deleted;
             yield return Missing(log.Hsm, cause, $"The entries of {log.Hsm} before {Period.Text(first.Time)} were deleted", null, first.Time);
@@ -103,7 +104,8 @@ internal sealed partial class LogCoverage(LogHistory history)
     {
         var founders = EventsOf(AuditOperation.CreateCluster).Concat(EventsOf(AuditOperation.RestoreEnd)).Select(entry => entry.Log.Hsm);
         var explained = founders.Concat(EventsOf(AuditOperation.AdmitHsm).Select(HsmNamedIn)).ToHashSet();
-        foreach (var restore in EventsOf(AuditOperation.RestoreEnd).Where(entry => !(entry.Event.Time < _period.Since)))
+        var since = _period.Since ?? DateTimeOffset.MinValue;
+        foreach (var restore in EventsOf(AuditOperation.RestoreEnd).Where(entry => entry.Event.Time >= since))
         {
             var earlier = history
                 .Logs.Where(log => !log.IsRestoreTest && log.Hsm != restore.Log.Hsm)
@@ -121,7 +123,7 @@ internal sealed partial class LogCoverage(LogHistory history)
     // Returns the entry with which an HSM has left the cluster: its removal, or the first restore on another HSM.
     private AuditEntry? EndOf(string hsm, DateTimeOffset? began) =>
         Removals().FirstOrDefault(entry => HsmNamedIn(entry) == hsm)
-        ?? EventsOf(AuditOperation.RestoreEnd).FirstOrDefault(entry => entry.Log.Hsm != hsm && !(entry.Event.Time < began));
+        ?? EventsOf(AuditOperation.RestoreEnd).FirstOrDefault(entry => entry.Log.Hsm != hsm && (began is null || entry.Event.Time >= began));
 
     // An HSM that "may leave" still serves.
     private IEnumerable<AuditEntry> Removals() =>

@@ -25,7 +25,8 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
         {
             var days = (state.Time - key.MaterialSince)?.Days;
             var rule = key.Owner is null ? rules.OfAccount(key.Scope) : rules.OfCluster(key.Scope);
-            var limit = rule is null || rule.Except.Contains(key.Id) || key.IsRetired ? null : rule.RotateWithinDays;
+            var isExempt = key.IsRetired || rule?.Except.Contains(key.Id) == true;
+            var limit = isExempt ? null : rule?.RotateWithinDays;
             var facts = Facts(key);
             facts["kind"] = key.Kind;
             facts["material_since"] = Period.Iso(key.MaterialSince);

@@ -28,14 +28,16 @@ internal static partial class RootOfTrustStatements
     {
         var period = history.Period;
         var entries = history.Ever(Topic.Hsms).Concat(history.Ever(Topic.Rules)).OrderBy(entry => entry.Event.Sequence).ToLookup(entry => entry.Log.Hsm);
-        foreach (var hsm in history.Logs.Where(log => !log.IsRestoreTest && history.FirstEntries.ContainsKey(log.Hsm)).Select(log => log.Hsm))
+        var logs = history.Logs.Where(log => !log.IsRestoreTest && history.FirstEntries.ContainsKey(log.Hsm));
+        foreach (var hsm in logs.Select(log => log.Hsm))
         {
             var uses = ReadTimeline(entries[hsm], history.FirstEntries[hsm].Event.Time, present.GetValueOrDefault(hsm), period.Until);
             var end = present.ContainsKey(hsm) ? period.Until : history.LastEntries[hsm].Event.Time;
             foreach (var (index, use) in uses.Index())
             {
                 var to = uses.ElementAtOrDefault(index + 1)?.From ?? end;
-                if (use.From < period.Until && !(to < period.Since))
+                var endsBeforePeriod = to < period.Since;
+                if (use.From < period.Until && !endsBeforePeriod)
                 {
                     var from = period.Since > use.From ? period.Since.Value : use.From;
                     yield return Of(hsm, use, from, to < period.Until ? to : period.Until);
@@ -118,7 +120,8 @@ internal static partial class RootOfTrustStatements
             }
             else
             {
-                uses.Add(new Use(root, uses.Count == 0 ? began : entry?.Event.Time ?? now, entry, IsConfirmed: true));
+                var from = uses.Count == 0 ? began : entry?.Event.Time ?? now;
+                uses.Add(new Use(root, from, entry, IsConfirmed: true));
             }
         }
     }

@@ -27,14 +27,15 @@ internal static class UserStatements
                     created.TryAdd(user, entry);
                     break;
                 case { Operation: AuditOperation.DeleteUser, Target: { } user }:
-                    tenures.Add(new Tenure(user, created.Remove(user, out var creation) ? creation : null, entry, null));
+                    created.Remove(user, out var creation);
+                    tenures.Add(new Tenure(user, creation, Deletion: entry, Now: null));
                     break;
             }
         }
 
-        var rest = created.Keys.Union(existing.Keys);
+        var undeleted = created.Keys.Union(existing.Keys);
         WireUser? Present(TargetUser user) => existing.TryGetValue(user, out var now) ? now : null;
-        tenures.AddRange(rest.Select(user => new Tenure(user, created.GetValueOrDefault(user), null, Present(user))));
+        tenures.AddRange(undeleted.Select(user => new Tenure(user, created.GetValueOrDefault(user), null, Present(user))));
         bool IsOutsidePeriod(Tenure tenure) => tenure.Creation?.Event.Time >= history.Period.Until || tenure.Deletion?.Event.Time < history.Period.Since;
         return tenures
             .Where(tenure => !IsOutsidePeriod(tenure))
@@ -53,8 +54,9 @@ internal static class UserStatements
             var last = entries[^1].Event.Time;
             var result = StandardNames.OfResult(group.Key.Result);
             var when = entries.Length == 1 ? $"once, at {Period.Text(first)}" : $"{entries.Length} times between {Period.Text(first)} and {Period.Text(last)}";
+            var source = group.Key.Address is "" ? "the HSM's own machine" : group.Key.Address;
             yield return EvidenceStatement.Warning(
-                $"The login as {EventStatement.Target(entries[0])} from {(group.Key.Address is "" ? "the HSM's own machine" : group.Key.Address)} failed with {result} {when}.",
+                $"The login as {EventStatement.Target(entries[0])} from {source} failed with {result} {when}.",
                 EvidenceStatement.Logged,
                 new JsonObject
                 {

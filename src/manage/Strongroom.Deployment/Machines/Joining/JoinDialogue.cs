@@ -16,7 +16,7 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
     public async Task<JoinAnswer> RunAsync(JoinRequest request, bool waits, CancellationToken cancel)
     {
         var standstill = new PollTimer(MaxStandstill, time);
-        var lastWaitsFor = "";
+        var lastWaitsFor = ""; // Empty before the first answer.
         var waitsForMember = false;
         var poll = new PollTimer(TimeSpan.MaxValue, time) { Interval = TimeSpan.FromSeconds(0.5) };
         while (!standstill.IsOver)
@@ -40,6 +40,7 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
                 lastWaitsFor = answer.WaitsFor;
             }
 
+            // Admins may take any time. Each new wait for the member also restarts the limit.
             if (answer.NeedsAdmins || (isNew && waitsForMember))
             {
                 standstill = new(MaxStandstill + answer.CopyTime, time);
@@ -75,7 +76,8 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
                 list.Keep(machines);
                 using var etcd = MemberView.Connect(list.Files);
                 var view = await MemberView.ReadAsync(etcd, machines, cancel);
-                if (view.Voter is not null && (view.Find(request.Machine) is null || list.Member.Peers is null || !list.Files.IsTrustLoaded))
+                bool IsConfigured() => list.Member.Peers is not null && list.Files.IsTrustLoaded;
+                if (view.Voter is not null && (view.Find(request.Machine) is null || !IsConfigured()))
                 {
                     await new OwnMember(layout, list, time).JoinAsync(etcd, request.Machine, machines, cancel);
                 }

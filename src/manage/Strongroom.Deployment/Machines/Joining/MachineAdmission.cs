@@ -54,24 +54,30 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
             return new(waitForAdmins) { NeedsAdmins = true };
         }
 
-        if (listed is null && !HsmCertificates.Parse(pending.Answer).HaveRootsOf(await _clusters.FindCertificatesAsync(list.Cluster, cancel)))
+        if (listed is null)
         {
-            throw new RefusalException(
-                $"Request {pending.Number} was approved with the identity CAs of another cluster, so {wanted.Name} has not joined.",
-                MachineList.HowToBeginAgain
-            );
-        }
+            var approved = HsmCertificates.Parse(pending.Answer);
+            if (!approved.HaveRootsOf(await _clusters.FindCertificatesAsync(list.Cluster, cancel)))
+            {
+                throw new RefusalException(
+                    $"Request {pending.Number} was approved with the identity CAs of another cluster, so {wanted.Name} has not joined.",
+                    MachineList.HowToBeginAgain
+                );
+            }
 
-        if (listed is null && await AddAsync(wanted, machines, cancel) is { } obstacle)
-        {
-            return new(obstacle);
+            var obstacle = await AddAsync(wanted, machines, cancel);
+            if (obstacle is not null)
+            {
+                return new(obstacle);
+            }
         }
 
         machines = list.Read();
         if (listed?.Stage != MachineStage.Member)
         {
             var trust = MemberFiles.HashOf(MachineList.CertificatesOf(machines));
-            if (await FindUnfitAsync(machines, (_, state) => state is { IsBusy: false } && state.Trust == trust, cancel) is { } notRestarted)
+            bool HasRestarted(MachineState? state) => state is { IsBusy: false } && state.Trust == trust;
+            if (await FindUnfitAsync(machines, (_, state) => HasRestarted(state), cancel) is { } notRestarted)
             {
                 return new($"{notRestarted.Name} restarts its member of etcd");
             }
@@ -93,7 +99,9 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
         // An expired token is accepted here, because it may have expired since the admins approved.
         new Invitation(layout, list, time).Check(request.Token);
         _ = await _requests.FindAsync(request.Acts, cancel) ?? throw new RefusalException("There is no such request to join.");
-        list.Change(all => all.Where(machine => machine.Stage != MachineStage.Joining || machine.Certificate != request.Machine.Certificate));
+        var certificate = request.Machine.Certificate;
+        bool IsGivingUp(Machine machine) => machine.Stage == MachineStage.Joining && machine.Certificate == certificate;
+        list.Change(all => all.Where(machine => !IsGivingUp(machine)));
         return new(WaitsFor: "");
     }
 

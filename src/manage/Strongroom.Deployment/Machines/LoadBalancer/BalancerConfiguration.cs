@@ -70,7 +70,8 @@ public sealed class BalancerConfiguration(Layout layout, Machine[] machines)
         (string Name, int? Port)[] services =
         [
             ("kms", endpoint.Port),
-            .. new[] { ServiceSettings.Vault, ServiceSettings.Kmip }.Select(name => (name, files.AddressOf(name)?.Port)),
+            (ServiceSettings.Vault, files.AddressOf(ServiceSettings.Vault)?.Port),
+            (ServiceSettings.Kmip, files.AddressOf(ServiceSettings.Kmip)?.Port),
         ];
         foreach (var (name, port) in services.Where(service => service.Port is not null))
         {

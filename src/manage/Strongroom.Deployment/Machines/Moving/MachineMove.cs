@@ -104,8 +104,9 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
     }
 
     // Also skips the step once the move is complete. Another run may have finished it while this one waited.
-    private ProcedureStep UnlessMoved(ProcedureStep step) =>
-        step.Unless(async cancel => (List.Member.Address == address.ToString() && !_next.IsInUse) || (step.IsDone is not null && await step.IsDone(cancel)));
+    private ProcedureStep UnlessMoved(ProcedureStep step) => step.Unless(async cancel => HasMoved() || (step.IsDone is not null && await step.IsDone(cancel)));
+
+    private bool HasMoved() => List.Member.Address == address.ToString() && !_next.IsInUse;
 
     private bool HasLeftOldAddress() => _next.IsInUse || !ServesAtOldAddress();
 
@@ -229,7 +230,8 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
     // Rewrites hsm.json, and restarts each HSM that needs it. With onlyWrites, a later step moves and restarts them.
     private async Task MoveHsmsAsync(string from, IPAddress to, CancellationToken cancel, bool onlyWrites = false)
     {
-        var store = new MachineList(layout, List.Cluster with { Member = List.Member with { Address = to.ToString() } }).LocationWith(Others);
+        var movedCluster = List.Cluster with { Member = List.Member with { Address = to.ToString() } };
+        var store = new MachineList(layout, movedCluster).LocationWith(Others);
         foreach (var hsm in new ClusterControl(layout).Hsms(List.Cluster))
         {
             HsmSettings.WriteStore(layout, hsm.Id, store);
@@ -295,9 +297,8 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         // The HSM needs a moment to leave a member that has just stopped.
         await new PollTimer(ServesWithin, Time).WaitUntilAsync(() => List.TryRead() is not null, cancel);
 
-        List.Change(all =>
-            all.Select(machine => machine.Name == List.Member.Name ? machine with { Address = address.ToString(), Certificate = _next.Certificate } : machine)
-        );
+        Machine Move(Machine own) => own with { Address = address.ToString(), Certificate = _next.Certificate };
+        List.Change(all => all.Select(machine => machine.Name == List.Member.Name ? Move(machine) : machine));
     }
 
     private async Task AwaitServingAsync(CancellationToken cancel)

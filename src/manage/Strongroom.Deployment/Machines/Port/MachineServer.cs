@@ -97,11 +97,15 @@ public sealed class MachineServer(
         });
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var listening = listen(place, list.Files, answers, ending.Token);
-        await (listening.IsFaulted ? listening : Task.CompletedTask); // Throws if the port could not be opened.
-        bool IsSame() => !listening.IsCompleted && MachineList.Find(layout)?.Member.Store == list.Member.Store;
+        if (listening.IsFaulted)
+        {
+            await listening; // Throws, because the port could not be opened.
+        }
+
+        bool IsCurrent() => !listening.IsCompleted && MachineList.Find(layout)?.Member.Store == list.Member.Store;
         try
         {
-            await LastingServer.WatchAsync($"other machines at https://{place}", IsSame, _log, state: null, stop);
+            await LastingServer.WatchAsync($"other machines at https://{place}", IsCurrent, _log, state: null, stop);
         }
         finally
         {
@@ -229,7 +233,7 @@ public sealed class MachineServer(
         // An HSM without its store can take longer to answer than the other machine waits.
         await Task.WhenAll(hsms, reports).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var backups = Array.Find(BackupCheck.Run(layout, time.GetUtcNow()), backup => backup.Cluster == cluster);
-        var answer = reports.IsCompletedSuccessfully ? await reports : null;
+        var serversReport = reports.IsCompletedSuccessfully ? await reports : null;
         var serversReader = new ServersReader(layout);
         var hasApis = new EndpointFiles(layout).Exist;
         var state = new MachineState(
@@ -244,13 +248,13 @@ public sealed class MachineServer(
         if (!hsms.IsCompletedSuccessfully)
         {
             // The servers may use the HSMs of other machines.
-            var withoutHsms = serversReader.Add(new(layout.Root, SupervisorPid: 0, Hsms: []), answer);
+            var withoutHsms = serversReader.Add(new(layout.Root, SupervisorPid: 0, Hsms: []), serversReport);
             return hasApis && withoutHsms.ServersServe ? state with { Apis = MachineState.Ok } : state;
         }
 
         var status = await hsms;
         status = status with { Hsms = Array.FindAll(status.Hsms, hsm => hsm.Cluster == cluster), Backups = backups is null ? [] : [backups] };
-        var findings = diagnose(serversReader.Add(status, answer));
+        var findings = diagnose(serversReader.Add(status, serversReport));
         return OwnState.Of(state, status.Hsms, findings);
     }
 }

@@ -19,12 +19,13 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
         var facts = await ForkFacts.ReadAsync(layout, list.Cluster, cancel);
         var hasNewerSide = fork is { HasHistory: true };
         var lacksNewerSide = facts.Missing is not [] && !hasNewerSide;
+        bool IsRelevant(ListedBackup backup) => !hasNewerSide || MayBeOfOwnSide(backup, facts);
         var obstacle = lacksNewerSide
             ? (
                 $"The store is forked, and {list.Member.Name} does not have the newer side.",
                 $"Start all machines, and follow `{OwnCommand.In(layout, "status")}`."
             )
-            : await FindBackupAsync(copy, backup => !hasNewerSide || MayBeOfOwnSide(backup, facts), cancel);
+            : await FindNewerBackupAsync(copy, IsRelevant, cancel);
 
         if (obstacle is { } found)
         {
@@ -55,8 +56,9 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
 
         if (!hasNewerSide)
         {
+            var when = _contact.Time is { } time ? $"; by its clock, that was at {time:u}" : "";
             progress.Warning(
-                $"All writes since {list.Member.Name} last reached the other machines are lost{(_contact.Time is { } time ? $"; by its clock, that was at {time:u}" : "")}. "
+                $"All writes since {list.Member.Name} last reached the other machines are lost{when}. "
                     + "Check the keys that were created since then. Repeat deletions of users and access keys. Open requests end."
             );
         }
@@ -66,7 +68,7 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
     private static bool MayBeOfOwnSide(ListedBackup backup, ForkFacts facts) =>
         backup.Entry!.Position!.Proof is null || facts.Missing.Any(head => head.Witness == backup.Id);
 
-    private async Task<(string Text, string Remedy)?> FindBackupAsync(BackupPosition copy, Predicate<ListedBackup> isRelevant, CancellationToken cancel)
+    private async Task<(string Text, string Remedy)?> FindNewerBackupAsync(BackupPosition copy, Predicate<ListedBackup> isRelevant, CancellationToken cancel)
     {
         const string Repair = "Repair the backup repository, and repeat the command.";
         var regions = new RegionFiles(layout);

@@ -60,7 +60,7 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
             rotation = (await kms.ReadAsync(cancel)).Rotation;
         }
 
-        // Only now, because the old metadata key would have revealed the new key of sessions.
+        // End the sessions last. Their new key must not be stored while the old metadata key can still reveal it.
         new EndpointFiles(layout).Identities.EndSessions();
         progress.Done("the KMS has a new metadata key and a new key for temporary credentials");
     }

@@ -174,9 +174,11 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         }
 
         // Silent machines go first, so that etcd keeps its majority in between.
-        _states = (await Task.WhenAll(machines.Select(async machine => (machine.Name, await MachinePort.FindStateAsync(machine, cancel))))).ToDictionary();
+        var questions = machines.Select(async row => (row.Name, await MachinePort.FindStateAsync(row, cancel)));
+        _states = (await Task.WhenAll(questions)).ToDictionary();
         _leaving = [.. named.OrderBy(machine => _states[machine.Name] is not null)];
-        _mayKeepTickets = [.. names.Where(name => IsStolen && !presentOrFormer.First(machine => machine.Name == name).IsStolen)];
+        bool HasTheftMark(string name) => presentOrFormer.First(machine => machine.Name == name).IsStolen;
+        _mayKeepTickets = [.. names.Where(name => IsStolen && !HasTheftMark(name))];
     }
 
     private async Task RequireMajorityAsync(CancellationToken cancel)
@@ -224,12 +226,14 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         }
 
         // If a plain removal has withdrawn the HSMs, its request still applies, because this run can't end the tickets.
+        bool CanEndTickets(Machine machine) => !machine.IsBeingRemoved || HasHsm(machine, hsms);
         var operations = Array.ConvertAll(StillTrusted, machine =>
-            OperationsOf(machine, _list.Cluster, machine.IsStolen || (IsStolen && (!machine.IsBeingRemoved || HasHsm(machine, hsms))))
+            OperationsOf(machine, _list.Cluster, isStolen: machine.IsStolen || (IsStolen && CanEndTickets(machine)))
         );
         foreach (var laterOperation in operations[1..])
         {
-            if (PendingRequests.WaitOf(await requests.OpenAsync(laterOperation, "", QuorumService.Cluster, cancel)) is { } text)
+            var opened = await requests.OpenAsync(laterOperation, "", QuorumService.Cluster, cancel);
+            if (PendingRequests.WaitOf(opened) is { } text)
             {
                 progress.Line($"The {text}.");
             }
@@ -270,7 +274,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         {
             // Later runs conclude from the mark that the tickets end. So only a machine that still has an HSM is marked as stolen.
             var marksTheft = IsStolen && HasHsm(leaving, hsms);
-            var isInTime = false;
+            var isTheftMarkedInTime = false; // The transaction sets it.
             var marked = _list.Change(all =>
             {
                 if (Array.Find(all, _list.IsOwn) is not { IsBeingRemoved: false, Stage: MachineStage.Member })
@@ -282,11 +286,12 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                 }
 
                 // --stolen is too late if a plain removal has marked the machine, because that may still be running.
-                isInTime = Array.Exists(all, machine => IsLeaving(machine) && (machine.IsStolen || (marksTheft && !machine.IsBeingRemoved)));
-                return all.Select(machine => IsLeaving(machine) ? machine with { IsBeingRemoved = true, IsStolen = machine.IsStolen || marksTheft } : machine);
+                bool IsInTime(Machine machine) => machine.IsStolen || (marksTheft && !machine.IsBeingRemoved);
+                isTheftMarkedInTime = Array.Exists(all, machine => IsLeaving(machine) && IsInTime(machine));
+                return all.Select(machine => IsLeaving(machine) ? Mark(machine) : machine);
             });
 
-            if (isInTime)
+            if (isTheftMarkedInTime)
             {
                 _mayKeepTickets.Remove(leaving.Name);
             }
@@ -298,6 +303,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
             }
 
             bool IsLeaving(Machine machine) => machine.Certificate == leaving.Certificate;
+            Machine Mark(Machine row) => row with { IsBeingRemoved = true, IsStolen = row.IsStolen || marksTheft };
         }
     }
 
@@ -318,6 +324,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                 }
                 else if (IsMarkedAsStolen(machine))
                 {
+                    // Another run has reported the theft meanwhile, and a withdrawal with a receipt ends no ticket.
                     _mayKeepTickets.Add(machine.Name);
                 }
 
@@ -368,8 +375,10 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     private async Task AwaitRestartsAsync(CancellationToken cancel)
     {
         HashSet<string> shownObstacles = [];
-        for (var poll = new PollTimer(StepWithin, time); await FindLateAsync(cancel) is [_, ..] late; await poll.PauseAsync(cancel))
+        var poll = new PollTimer(StepWithin, time);
+        while (await FindLateAsync(cancel) is [_, ..] late)
         {
+            // Don't wait for machines that have answered neither at the start nor now.
             var areAway = late.All(machine => machine.State is null && _states.GetValueOrDefault(machine.Name) is null);
             if (areAway || poll.IsOver)
             {
@@ -388,6 +397,8 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                     progress.Warning(obstacle);
                 }
             }
+
+            await poll.PauseAsync(cancel);
         }
 
         Array.ForEach(_leaving, machine => progress.Done($"etcd has no member on {machine.Name}, and refuses its certificate"));

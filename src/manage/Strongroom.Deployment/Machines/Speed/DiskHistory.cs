@@ -24,7 +24,8 @@ internal sealed class DiskHistory
             _times.Dequeue();
         }
 
-        // The disk becomes slow after several slow syncs in a row. It stays slow while more than one sync is not quick.
-        IsSlow = IsSlow ? _times.Count(sync => sync >= Quick) > 1 : _times.TakeLast(SlowRounds).Count(sync => sync >= Slow) == SlowRounds;
+        var becomesSlow = _times.TakeLast(SlowRounds).Count(sync => sync >= Slow) == SlowRounds;
+        var staysSlow = _times.Count(sync => sync >= Quick) > 1;
+        IsSlow = IsSlow ? staysSlow : becomesSlow;
     }
 }

@@ -38,21 +38,23 @@ internal sealed class LinkHistory
 
     public void Add(RoundTrip?[] trips)
     {
-        _rounds.Enqueue((trips.Min(trip => trip?.Time), trips.Count(trip => trip is { Time: null }), trips.Count(trip => trip is not null)));
+        var lostTrips = trips.Count(trip => trip is { Time: null });
+        var answeredTrips = trips.Count(trip => trip is not null);
+        _rounds.Enqueue((trips.Min(trip => trip?.Time), lostTrips, answeredTrips));
         if (_rounds.Count > QuickRounds)
         {
             _rounds.Dequeue();
         }
 
         // Lossy: at least 5 % lost, over several rounds. A cut link that returns loses packets in only one or two.
-        var lossy = _rounds.Count(round => round.Lost > 0);
+        var roundsWithLoss = _rounds.Count(round => round.Lost > 0);
         var lost = _rounds.Sum(round => round.Lost);
         var answered = _rounds.Sum(round => round.Answered);
-        var becomesLossy = lossy >= LossyRounds && lost * 20 >= answered;
+        var becomesLossy = roundsWithLoss >= LossyRounds && lost * 20 >= answered;
         var becomesLong = _rounds.TakeLast(SlowRounds).Count(round => round.Time >= Slow) == SlowRounds;
 
         // Once a state has begun, it lasts while more than one round is bad.
-        _isLossy = _isLossy ? lossy > 1 : becomesLossy;
+        _isLossy = _isLossy ? roundsWithLoss > 1 : becomesLossy;
         _isLong = _isLong ? _rounds.Count(round => round.Time >= Quick) > 1 : becomesLong;
         _roundsSinceSlow = _isLong || _isLossy ? Math.Min(_roundsSinceSlow, NewRounds) + 1 : 0;
     }

@@ -34,18 +34,21 @@ internal sealed record SpeedFacts(TimeSpan Sync, bool IsDiskSlow, SpeedFacts.Lin
 
     public IEnumerable<Finding> Diagnose()
     {
-        var isSlowest = Faster.Any();
+        var hasFasterPeer = Faster.Any();
         if (IsDiskSlow)
         {
-            var kind = isSlowest || Sync >= Stuck ? FindingKind.DiskSlow : FindingKind.ClusterSlow;
+            var kind = hasFasterPeer || Sync >= Stuck ? FindingKind.DiskSlow : FindingKind.ClusterSlow;
             yield return new(kind, "disk", DescribeDisk());
         }
 
         var troubles = string.Join(", and ", Links.Select(link => link.Trouble).OfType<string>());
-        var mayBeOneLink = HasSilentMachine && Links is [_] && !isSlowest;
+
+        // If only one of several machines answers, the fault may be in that link and not in this machine's network.
+        var mayBeOneLink = HasSilentMachine && Links is [_] && !hasFasterPeer;
         if (AreLinksSlow && !mayBeOneLink)
         {
-            yield return new(isSlowest ? FindingKind.LinkSlow : FindingKind.ClusterSlow, "network", $"this machine's network is slow: {troubles}");
+            var kind = hasFasterPeer ? FindingKind.LinkSlow : FindingKind.ClusterSlow;
+            yield return new(kind, "network", $"this machine's network is slow: {troubles}");
         }
         else if (Links.Any(link => link is { Trouble: not null, IsNewlySlow: false }))
         {

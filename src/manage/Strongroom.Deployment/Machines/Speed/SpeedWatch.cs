@@ -58,14 +58,13 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
 
         using var etcd = MemberView.Connect(list.Files);
         var member = await etcd.FindStatusAsync(list.EtcdAddress, cancel);
-        return
-        [
-            new(SyncMetric, (ulong)facts.Sync.TotalMicroseconds, IsGauge: true),
-            .. from link in facts.Links
+        var roundTrips =
+            from link in facts.Links
             where link.Time is not null
-            select new Counter($"{RoundTripMetric}{{to=\"{link.Machine}\"}}", (ulong)link.Time!.Value.TotalMicroseconds, IsGauge: true),
-            .. member is null ? [] : new Counter[] { new(ElectionMetric, member.Term, IsGauge: false) },
-        ];
+            let name = $"{RoundTripMetric}{{to=\"{link.Machine}\"}}"
+            select new Counter(name, (ulong)link.Time!.Value.TotalMicroseconds, IsGauge: true);
+        Counter[] elections = member is null ? [] : [new(ElectionMetric, member.Term, IsGauge: false)];
+        return [new(SyncMetric, (ulong)facts.Sync.TotalMicroseconds, IsGauge: true), .. roundTrips, .. elections];
     }
 
     internal static Machine? ChooseSuccessor(MemberView view, Machine[] machines, string[] faster) =>

@@ -66,7 +66,8 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         }
 
         var hsms = unchanged.TrueForAll(owner => owner == TheCluster) ? "the HSMs" : "any other HSMs";
-        var renewed = $"{hsms} of {run.Cluster.Cluster}{(withCluster && !unchanged.Contains(TheCluster) ? $", {TheCluster}" : "")}";
+        var andCluster = withCluster && !unchanged.Contains(TheCluster) ? $", {TheCluster}" : "";
+        var renewed = $"{hsms} of {run.Cluster.Cluster}{andCluster}";
         run.Progress.Done($"{renewed} and the endpoints with the built-in CA have new certificates");
         if (new EndpointFiles(run.Layout) is { Exist: true, HasInstalledCertificate: true })
         {
@@ -81,14 +82,16 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
     private async Task<List<string>> ListUnchangedAsync(JsonNode arguments, CancellationToken cancel)
     {
         var records = run.Records.Read();
-        List<string> unchanged =
-        [
-            .. _request.Hsms.Where(hsm => (string?)arguments["identities"]?[hsm]?[0] is { } offered && EndsLater(FindCertificate(hsm, records), offered)),
-        ];
+        string? OfferedTo(string hsm) => (string?)arguments["identities"]?[hsm]?[0];
+        bool IsKept(string hsm) => OfferedTo(hsm) is { } offered && EndsLater(FindCertificate(hsm, records), offered);
+        List<string> unchanged = [.. _request.Hsms.Where(IsKept)];
         if ((string?)arguments["cluster"] is { } ofCluster)
         {
             var present = await new ClusterControl(run.Layout).GetCertificatesAsync(run.Cluster, cancel);
-            unchanged.AddRange(EndsLater(present.ClusterCertificate, ofCluster) ? [TheCluster] : []);
+            if (EndsLater(present.ClusterCertificate, ofCluster))
+            {
+                unchanged.Add(TheCluster);
+            }
         }
 
         return unchanged;

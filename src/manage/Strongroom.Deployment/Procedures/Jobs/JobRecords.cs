@@ -75,6 +75,8 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
             }
 
             var hsm = Array.Find(elsewhere, candidate => candidate.Hsm == member.Hsm);
+
+            // Null if no other machine in the list has this HSM. Then only the HSM's own state counts.
             var stateTask = stateTasks.FirstOrDefault(machine => machine.Key.Hsms.Contains(member.Hsm)).Value;
             var isActive = hsm?.State == CloudHsmState.Active;
             var serves = isActive && (stateTask is null || await stateTask is { CanServe: true });

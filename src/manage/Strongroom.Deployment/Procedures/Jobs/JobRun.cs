@@ -121,7 +121,8 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         var patience = job.Name == JobNames.Restart ? RestartsWithin : AwayAfter;
         IDisposable? jobLock = null;
 
-        // Ask for secrets in only one step. If a part needs a person after that, they were wrong. A pipe has no others.
+        // Only the first step may ask for secrets. If a part still needs a person after it, the secrets were wrong,
+        // and a pipe could not supply others.
         mayAsk &= commands.Source != SecretSource.None;
         try
         {

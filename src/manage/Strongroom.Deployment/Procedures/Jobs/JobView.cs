@@ -36,7 +36,13 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
             throw stop;
         }
 
-        if (isPatienceOver && state.Job.Name == JobNames.Restart && state.Next is { Serves: false, Part.State: PartState.Working } lost)
+        if (!isPatienceOver)
+        {
+            return;
+        }
+
+        var isRestart = state.Job.Name == JobNames.Restart;
+        if (isRestart && state.Next is { Serves: false, Part.State: PartState.Working } lost)
         {
             throw new RefusalException(
                 $"The job {state.Job.Name} has stopped at {lost.Title}, which does not serve after its restart. No other machine restarts meanwhile.",
@@ -44,7 +50,7 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
             );
         }
 
-        if (isPatienceOver && state.Job.Name != JobNames.Restart && state.Unfinished is not [] && state.Next is not { Serves: true })
+        if (!isRestart && state.Unfinished is not [] && state.Next is not { Serves: true })
         {
             var away = JobProgress.TitlesOf(state.Unfinished.Where(member => !member.Serves));
             throw new RefusalException(

@@ -34,7 +34,10 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
 
         using var workLock = JobLock.TryWork(layout);
         var part = member.Part with { State = PartState.Working, Attempts = member.Part.Attempts + 1, Cause = "" };
-        if (workLock is null || !records.TryWrite(state.Job, part, HasSameParts))
+
+        // Record the start of the round, unless a part has changed since the state was read.
+        var hasStarted = workLock is not null && records.TryWrite(state.Job, part, HasSameParts);
+        if (!hasStarted)
         {
             return false;
         }

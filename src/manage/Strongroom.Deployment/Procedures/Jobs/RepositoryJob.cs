@@ -44,21 +44,22 @@ public static class RepositoryJob
         // Admins should not be asked to approve a repository that does not work.
         await ProbeAsync(run.Layout, region, shared, cancel);
         var arguments = new JsonObject { ["region"] = region, ["store"] = JsonSerializer.SerializeToNode(shared, RegionJson.Default.RegionRecord) };
-        var isRepeated = former == shared && run.IsDone(JobNames.Repository, arguments);
-        if (!isRepeated && former == shared && IsSettled(run, region, shared))
+        var usesItAlready = former == shared;
+        var isJobDone = usesItAlready && run.IsDone(JobNames.Repository, arguments);
+        if (!isJobDone && usesItAlready && IsSettled(run, region, shared))
         {
             run.Progress.Done($"there is nothing to do: {region} already has its backups in {PlaceOf(repository)}, with these settings");
             return;
         }
 
-        if (!isRepeated)
+        if (!isJobDone)
         {
             await run.RunAsync(JobNames.Repository, arguments, cancel);
         }
 
         run.Progress.Done($"every machine stores the backups of {region} in {repository.Store}, and has copied its earlier ones");
         await new ManualBackups(run.Layout).StoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
-        if (former == shared)
+        if (usesItAlready)
         {
             AdviseAfterSwitch(run, repository);
             return;
@@ -116,7 +117,7 @@ public static class RepositoryJob
 
         async Task AwaitLogsAsync(CancellationToken cancel)
         {
-            PollTimer? nextCheck = null;
+            PollTimer? nextCheck = null; // Null in the first round, which checks the former repository at once.
             for (var poll = new PollTimer(LogsCopiedWithin); files.ListUncopied(region).Any(); await poll.PauseAsync(cancel))
             {
                 if (nextCheck is { IsOver: true })

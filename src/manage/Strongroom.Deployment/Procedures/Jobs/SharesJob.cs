@@ -80,7 +80,7 @@ public static class SharesJob
 
         return
         [
-            Change("ask the share holders", cancel => AskHoldersAsync("", cancel)).Unless(() => turn.Hsm.Hsm != turn.Job.First || HasSet()),
+            Change("ask the share holders", cancel => AskHoldersAsync(cause: "", cancel)).Unless(() => turn.Hsm.Hsm != turn.Job.First || HasSet()),
             Change("replace the shares", ReplaceAsync),
             Ensure("wait for the new cluster key", cancel =>
                 new RootOfTrustChange(turn.Layout, turn.Commands, turn.Progress, TimeProvider.System).AwaitFinishedAsync(turn.Hsm, cancel)
@@ -89,7 +89,7 @@ public static class SharesJob
 
         bool HasSet() => RootOfTrustFiles.SetOf(stateFolder) == (string?)JsonNode.Parse(set)!["id"];
 
-        // The command could not refuse this HSM if its machine was down.
+        // RunAsync checks this too, but it can't check an HSM whose machine is down.
         void RequireSet()
         {
             if (!HasSet())

@@ -99,10 +99,11 @@ internal sealed record UpgradeFacts(Version Oldest)
     public UpgradeFacts With(UnitOverrides units)
     {
         var settings = units.ReadDropIns();
+        bool IsUsed(string path) => settings.Any(setting => setting.Value.EndsWith(path, StringComparison.Ordinal));
         return this with
         {
             CopiedUnits = units.Copies,
-            UnusedCredential = units.Credential is { } file && !settings.Any(setting => setting.Value.EndsWith(file, StringComparison.Ordinal)) ? file : null,
+            UnusedCredential = units.Credential is { } file && !IsUsed(file) ? file : null,
             FragileDropIns = [.. settings.Where(setting => IsFragile(setting.Name, setting.Value)).Select(setting => setting.File).Distinct()],
         };
     }

@@ -39,8 +39,11 @@ internal sealed class StalledWriterMonitor(Layout layout, TimeProvider time, ILo
         if (!_holders.TryGetValue(cluster.Value, out var previous) || previous.Holder != holder)
         {
             _holders[cluster.Value] = (holder, now);
+            return;
         }
-        else if (holder.Pid != 0 && time.GetElapsedTime(previous.Since, now) >= MaxStall && holder.StandsStill && children().Contains((int)holder.Pid))
+
+        var isHeldTooLong = holder.Pid != 0 && time.GetElapsedTime(previous.Since, now) >= MaxStall;
+        if (isHeldTooLong && holder.StandsStill && children().Contains((int)holder.Pid))
         {
             log.StillWriterEnded((int)holder.Pid, cluster.Value);
             using var process = ProcessHandle.Open((int)holder.Pid);

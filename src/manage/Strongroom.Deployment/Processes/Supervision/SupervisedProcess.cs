@@ -54,7 +54,8 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
                 break;
             }
 
-            var wait = program.StaysEndedAfterSuccess && _hasSucceeded ? Timeout.InfiniteTimeSpan : _backOff.After(time.GetElapsedTime(began));
+            var staysEnded = program.StaysEndedAfterSuccess && _hasSucceeded;
+            var wait = staysEnded ? Timeout.InfiniteTimeSpan : _backOff.After(time.GetElapsedTime(began));
             _report = _report with { State = ChildState.Waiting, Pid = 0, Cause = cause };
             if (wait == Timeout.InfiniteTimeSpan)
             {
@@ -172,7 +173,8 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         }
 
         _hasSucceeded = process.ExitCode == 0;
-        return Describe(process.ExitCode > 128 ? $"ended by signal {process.ExitCode - 128}" : $"ended with exit code {process.ExitCode}");
+        var exitCode = process.ExitCode; // 128 + N stands for the signal N.
+        return Describe(exitCode > 128 ? $"ended by signal {exitCode - 128}" : $"ended with exit code {exitCode}");
     }
 
     private void ReapIfInherited(ProcessHandle ended)
@@ -187,6 +189,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
 
     private ProcessStartInfo StartInfo()
     {
+        // A program that ends with the supervisor watches its standard input. setsid keeps Ctrl-C from reaching it.
         var redirection = program.EndsWithParent ? "" : "exec </dev/null; ";
         string[] command = program.EndsWithParent ? ["setsid", program.File] : [.. program.StandIn ?? [program.File]];
         var oomScore = program.IsReplaceable ? "500" : "0";

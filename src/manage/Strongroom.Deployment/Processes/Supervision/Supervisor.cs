@@ -98,7 +98,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         if (_isRenewalAsked && !cancellation.IsCancellationRequested)
         {
             await Task.WhenAll(servers, serving, sideWork);
-            MustRenew = !cancellation.IsCancellationRequested;
+            MustRenew = !cancellation.IsCancellationRequested; // A stop may have been requested during that wait.
             if (MustRenew)
             {
                 return true; // The HSMs and etcd keep running, and the renewed supervisor takes them over.
@@ -218,11 +218,12 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         ClusterId[] shared = [.. record.Hsms.GroupBy(hsm => hsm.Cluster).Where(cluster => cluster.Count() > 1).Select(cluster => ClusterId.Parse(cluster.Key))];
         ChildProgram[] etcdPrograms = [.. OwnEtcd.Of(layout, record).SelectMany(own => own.Programs()), .. MemberProgram.Wanted(layout, record)];
         var pausedClusters = record.Clusters.Where(cluster => cluster.Member?.Transfer is not null).Select(cluster => cluster.Cluster).ToArray();
+        var runsServers = !IsEmbedded && pausedClusters is [];
         ChildProgram[] programs =
         [
             .. etcdPrograms,
             .. record.Hsms.Where(hsm => !pausedClusters.Contains(hsm.Cluster)).Select(hsm => HsmLauncher.Program(layout, hsm.Id, endsWithParent: IsEmbedded)),
-            .. IsEmbedded || pausedClusters is not [] ? Array.Empty<ChildProgram>() : [ServersProgram.Program(layout)],
+            .. runsServers ? [ServersProgram.Program(layout)] : Array.Empty<ChildProgram>(),
             .. ConsoleProgram.IfWanted(layout),
         ];
         var wantedNames = programs.Select(program => program.Name).ToHashSet();
@@ -236,6 +237,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
             _children.Add(program.Name, new Child(process, run, stop, isEtcd));
         }
 
+        // Stop the children that are no longer wanted. A later call removes them, once they have ended.
         foreach (var (name, child) in _children.Where(child => !wantedNames.Contains(child.Key)).ToArray())
         {
             if (!child.Run.IsCompleted)

@@ -84,7 +84,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         var children = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Renew, cancel) ?? [];
         if (Array.Find(children, child => child.Name == ServersProgram.Name) is not { } servers || supervisor is null)
         {
-            return; // None runs, or one of the first releases, whose HSMs would end with it.
+            return; // No supervisor runs, or it is from one of the first releases, and its HSMs would end with it.
         }
 
         if (Version.TryParse(servers.SenderVersion, out var version) && version >= new Version(0, 11, 0))
@@ -93,7 +93,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             return;
         }
 
-        // An earlier release must be ended instead. Process 1 can't be, because its container would end too.
+        // An earlier release can't renew itself, so end it. Don't end process 1, because its container would end too.
         if (supervisor.Id == 1 || ReplacedCode.Of(supervisor.Id) is [])
         {
             return;
@@ -209,12 +209,15 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         process.AskToEnd();
         process.Resume();
         var deadline = new KillDeadline(isSilent, () => ProcFiles.WaitsForDisk(before.Pid), _time);
-        for (var poll = new PollTimer(TimeSpan.MaxValue, _time); Find(await ReportAsync()).Starts == before.Starts; await poll.PauseAsync(cancel))
+        var poll = new PollTimer(TimeSpan.MaxValue, _time);
+        while (Find(await ReportAsync()).Starts == before.Starts)
         {
             if (deadline.IsOver())
             {
                 process.End();
             }
+
+            await poll.PauseAsync(cancel);
         }
 
         ChildReport Find(ChildReport[] children) =>
@@ -242,7 +245,9 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             }
         }
 
-        if (children is null || DevelopmentMode.IsOn(layout) || children.Any(child => child.Name == ServersProgram.Name))
+        static bool HasServers(ChildReport[] reports) => reports.Any(child => child.Name == ServersProgram.Name);
+        var isOlderSupervisor = children is not null && !DevelopmentMode.IsOn(layout) && !HasServers(children);
+        if (!isOlderSupervisor)
         {
             throw new RefusalException($"{string.Join(", ", hsms)}: not stopped within {StopWithin.TotalSeconds} s.");
         }
@@ -281,7 +286,8 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         }
 
         var poll = new PollTimer(StartWithin, _time);
-        if (await poll.ReadUntilAsync(() => FindOutageAsync(awaited, cancel), found => found is null, cancel) is { } cause)
+        var cause = await poll.ReadUntilAsync(() => FindOutageAsync(awaited, cancel), found => found is null, cancel);
+        if (cause is not null)
         {
             var status = Procedures.Reporting.OwnCommand.In(layout, "status");
             throw new RefusalException($"The servers don't serve after their restart: {cause}", status);

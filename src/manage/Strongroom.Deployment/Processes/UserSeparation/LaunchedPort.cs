@@ -30,7 +30,11 @@ public sealed class LaunchedPort(Layout layout, KeyValuePair<string, string> fip
         Admit();
         using var ended = new CancellationTokenSource();
         var answering = ControlPlaneSocket.ServeAsync(layout.MachinesSocket, answers, user, failed => log.MachineStep(failed.Message), ended.Token);
-        await (answering.IsFaulted ? answering : Task.CompletedTask); // Throws if the socket could not be opened.
+        if (answering.IsFaulted)
+        {
+            await answering; // Throws, because the socket could not be opened.
+        }
+
         KeyValuePair<string, string>[] Variables() => [fips, LaunchedProgram.WithArguments(arguments)];
         var unit = LauncherUnit.OfEtcd(layout);
         var running = LaunchedProgram.RunAsync(layout, unit, LauncherUnit.PortPart, Variables, output, stop);

@@ -77,7 +77,8 @@ public static class LaunchedProgram
         while ((count = await program.ReadAsync(piece)) > 0)
         {
             hasSucceeded = piece[count - 1] == Launcher.Success;
-            await output.WriteAsync(piece.AsMemory(0, hasSucceeded ? count - 1 : count)).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var withoutMarker = piece.AsMemory(0, hasSucceeded ? count - 1 : count);
+            await output.WriteAsync(withoutMarker).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return hasSucceeded;

@@ -91,7 +91,8 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         if (part == OutdatedQuestion)
         {
             var running = _running.Select(process => new OutdatedProcess(process.Value, ReplacedCode.Of(process.Key)));
-            await JsonSerializer.SerializeAsync(stream, [.. running.Where(process => process.Files is not [])], ChildJson.Default.OutdatedProcessArray, stop);
+            OutdatedProcess[] outdated = [.. running.Where(process => process.Files is not [])];
+            await JsonSerializer.SerializeAsync(stream, outdated, ChildJson.Default.OutdatedProcessArray, stop);
             return;
         }
 

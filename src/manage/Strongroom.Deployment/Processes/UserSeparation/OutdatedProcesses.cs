@@ -75,7 +75,8 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
     private async Task RestartChildrenAsync(SupervisorControl supervisor, CancellationToken cancel)
     {
         // The launchers of release 0.10.0 don't end by themselves, so only root can restart them.
-        foreach (var unit in (await FindInUnitsAsync(cancel)).Select(process => process.Unit!).Distinct().Where(_ => RootCaller.IsWaiting))
+        var outdatedUnits = (await FindInUnitsAsync(cancel)).Select(process => process.Unit!).Distinct();
+        foreach (var unit in outdatedUnits.Where(_ => RootCaller.IsWaiting))
         {
             var isEtcd = RunsEtcd(unit);
             if (!isEtcd || !await IsMemberNeededAsync(cancel))
@@ -88,11 +89,13 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
         // etcd's launcher ends with etcd if it is outdated.
         var isEtcdOutdated = MachineList.Find(layout) is not null && (await FindInUnitsAsync(cancel)).Any(IsOfEtcd);
         string[] launched = isEtcdOutdated ? [MemberProgram.Name] : [];
-        foreach (var name in (await FindChildrenAsync(cancel)).Select(child => child.Name).Union(launched))
+        var outdatedChildren = (await FindChildrenAsync(cancel)).Select(child => child.Name);
+        foreach (var name in outdatedChildren.Union(launched))
         {
-            if (name != MemberProgram.Name || !await IsMemberNeededAsync(cancel))
+            var isMember = name == MemberProgram.Name;
+            if (!isMember || !await IsMemberNeededAsync(cancel))
             {
-                await RestartAsync(name, name == MemberProgram.Name, () => supervisor.RestartAsync(name, cancel), cancel);
+                await RestartAsync(name, isMember, () => supervisor.RestartAsync(name, cancel), cancel);
                 await AwaitOwnEtcdAsync(name, cancel);
             }
         }

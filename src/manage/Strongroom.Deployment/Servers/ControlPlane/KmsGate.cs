@@ -37,7 +37,7 @@ public sealed class KmsGate(Layout layout, uint servers) : IDisposable
         {
             if (_gate?.Location != location)
             {
-                using var earlier = _gate;
+                using var earlier = _gate; // It is disposed of after the new gate has replaced it.
                 _gate = new(location, cluster.Member is null ? null : MemberProgram.KmsQuotaBytes);
             }
         }

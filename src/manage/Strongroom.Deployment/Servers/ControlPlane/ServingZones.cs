@@ -46,7 +46,9 @@ internal sealed class ServingZones(Layout layout, DeployedCluster cluster)
     {
         var here = _clusters.Hsms(cluster);
         HashSet<string> zones = [];
-        await foreach (var answer in Task.WhenEach([.. here.Select(AskHereAsync), .. KnownCluster.ElsewhereOf(layout, here).Select(AskElsewhereAsync)]))
+        var askedHere = here.Select(AskHereAsync).ToArray();
+        var askedElsewhere = KnownCluster.ElsewhereOf(layout, here).Select(AskElsewhereAsync);
+        await foreach (var answer in Task.WhenEach([.. askedHere, .. askedElsewhere]))
         {
             if (answer is { IsCompletedSuccessfully: true, Result: { } zone } && zones.Add(zone) && zones.Count == EnoughZones)
             {
@@ -58,9 +60,10 @@ internal sealed class ServingZones(Layout layout, DeployedCluster cluster)
 
         async Task<string?> AskHereAsync(HsmRecord hsm) => (await _clusters.DescribeHsmAsync(hsm, cancel)).State == (ulong)HsmState.Active ? hsm.Zone : null;
 
-        async Task<string?> AskElsewhereAsync(HsmPlace place) =>
-            await new RemoteHsms(await _clusters.ClientOptionsAsync(cluster, cancel)).DescribeAsync([place], cancel) is [{ State: CloudHsmState.Active }]
-                ? place.Zone
-                : null;
+        async Task<string?> AskElsewhereAsync(HsmPlace place)
+        {
+            var remote = new RemoteHsms(await _clusters.ClientOptionsAsync(cluster, cancel));
+            return await remote.DescribeAsync([place], cancel) is [{ State: CloudHsmState.Active }] ? place.Zone : null;
+        }
     }
 }

@@ -45,7 +45,8 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
         ListenAddress.RequireFree(listens, earlier?.Listens.ToString());
         key ??= earlier?.Key ?? await CreateDefaultKeyAsync(kms, cancel);
         var metadata = (await kms.CallJsonAsync("DescribeKey", new() { ["KeyId"] = key }, cancel))["KeyMetadata"]!.AsObject();
-        if ((metadata.Text("KeySpec"), metadata.Text("KeyState"), metadata.Text("Origin")) is not ("SYMMETRIC_DEFAULT", "Enabled", not "EXTERNAL"))
+        var kind = (Spec: metadata.Text("KeySpec"), State: metadata.Text("KeyState"), Origin: metadata.Text("Origin"));
+        if (kind is not { Spec: "SYMMETRIC_DEFAULT", State: "Enabled", Origin: not "EXTERNAL" })
         {
             throw new RefusalException(
                 $"KMIP needs an enabled symmetric key that is not imported, but {key} is {metadata["KeySpec"]} and {metadata["KeyState"]}, from {metadata["Origin"]}.",
@@ -55,11 +56,12 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
 
         var ownSettings = new ServiceSettings(ServiceSettings.Kmip, _endpoint.Records.Machine, port.Value);
         _endpoint.Records.Change(all =>
-            all.All(ServiceSettings.Kind)
-                .Where(service => service.Service == ownSettings.Service)
-                .Append(ownSettings)
-                .Aggregate(all, (changed, service) => changed.With(ServiceSettings.Kind, service with { Key = key }))
-        );
+        {
+            // The KMIP settings of all machines get the same key.
+            var present = all.All(ServiceSettings.Kind).Where(service => service.Service == ownSettings.Service);
+            var updated = present.Append(ownSettings).Select(service => service with { Key = key });
+            return updated.Aggregate(all, (changed, service) => changed.With(ServiceSettings.Kind, service));
+        });
         using (_endpoint.TakeLock())
         {
             new EndpointAuthority(_endpoint).AddRsa(endpoint, time.GetUtcNow());
@@ -86,7 +88,7 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
         return DefaultKey;
     }
 
-    // After a change of its port, a server still reports its old address for a moment.
+    // Null accepts any address. After a change of its port, a server still reports its old address for a moment.
     private async Task WaitAsync(string server, string? address, CancellationToken cancel)
     {
         for (var poll = new PollTimer(Within, time); ; await poll.PauseAsync(cancel))

@@ -61,8 +61,10 @@ public sealed class KmsRepair(
             throw new RefusalException("The KMS has found other damaged records meanwhile.", again);
         }
 
-        var current = DamagedRecords.OfDeployment(damaged).Any() ? new EndpointFiles(layout).Records.ReadNewest() : RecordSet.Empty;
-        if (DamagedRecords.OfDeployment(damaged).Where(path => current.ContentOf(path) is null).ToArray() is [_, ..] lost)
+        var ofDeployment = DamagedRecords.OfDeployment(damaged).ToArray();
+        var current = ofDeployment is [] ? RecordSet.Empty : new EndpointFiles(layout).Records.ReadNewest();
+        var lost = Array.FindAll(ofDeployment, path => current.ContentOf(path) is null);
+        if (lost is not [])
         {
             throw new RefusalException(
                 $"The KMS serves without {string.Join(", ", lost)}, because no running server had a current copy. "

@@ -114,10 +114,11 @@ public sealed class KmsRotation(
     public async Task ScheduleAsync(int? days, CancellationToken cancel)
     {
         await ReadRotationAsync(cancel); // Refuses if an HSM is too old for rotations.
-        await approve(new(ApprovedOperation.ScheduleKmsRotation, (days ?? 0).ToString(CultureInfo.InvariantCulture)), () =>
-            admin.CallAsync<ScheduleKmsRotationRequest, ScheduleKmsRotationReply>(new((ulong)(days ?? 0)), cancel)
+        var dayCount = days ?? 0; // In the protocol, 0 means never.
+        await approve(new(ApprovedOperation.ScheduleKmsRotation, dayCount.ToString(CultureInfo.InvariantCulture)), () =>
+            admin.CallAsync<ScheduleKmsRotationRequest, ScheduleKmsRotationReply>(new((ulong)dayCount), cancel)
         );
-        var interval = Plural.Of(days ?? 0, "day");
+        var interval = Plural.Of(dayCount, "day");
         var schedule = $"each KMS server replaces its identity and the metadata key every {interval}";
         progress.Done(days is null ? "the KMS has no schedule for rotations" : schedule);
     }

@@ -50,10 +50,10 @@ internal sealed class TrailAnchoring(Layout layout)
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(patience);
         var places = KnownCluster.ElsewhereOf(layout, Hsms);
-        var failing = Task.WhenAll(OtherMachines.Select(machine => FindWithoutServersAsync(machine, limit.Token)));
+        var hsmsWithoutServers = Task.WhenAll(OtherMachines.Select(machine => FindWithoutServersAsync(machine, limit.Token)));
         var serves = await Task.WhenAll(places.Select(AnswersAsync));
         var silentHsms = places.Where((_, at) => !serves[at]).Select(place => place.Hsm);
-        return [.. silentHsms.Union((await failing).SelectMany(hsms => hsms))];
+        return [.. silentHsms.Union((await hsmsWithoutServers).SelectMany(hsms => hsms))];
 
         async Task<bool> AnswersAsync(HsmPlace place)
         {
@@ -124,6 +124,7 @@ internal sealed class TrailAnchoring(Layout layout)
         }
     }
 
+    // Returns the first answer that is not null. If there is none, it sets Cause to the reasons of all HSMs.
     private async Task<T?> AskAnyHsmAsync<T>(Func<HsmRecord, ControlClient, CancellationToken, Task<(string Cause, T? Answer)>> ask, CancellationToken cancel)
         where T : class
     {

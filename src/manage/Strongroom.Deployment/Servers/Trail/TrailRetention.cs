@@ -94,10 +94,10 @@ internal sealed class TrailRetention(Layout layout)
         long segment = (int?)audit?["segmentMiB"] ?? 32;
         var age = (int?)audit?["keepDays"] is { } days ? TimeSpan.FromDays(days) : TimeSpan.MaxValue;
 
+        var refusesWhenFull = audit?["whenFull"]?.ToString().Equals("refuse", StringComparison.OrdinalIgnoreCase);
+
         // The HSM makes room at three quarters of its capacity, and counts its open segment too.
-        return new(age, Math.Max(0, (capacity * 3 / 4) - segment) << 20)
-        {
-            LosesRecords = audit?["whenFull"] is { } full ? !full.ToString().Equals("refuse", StringComparison.OrdinalIgnoreCase) : servesKms,
-        };
+        var keptMiB = Math.Max(0, (capacity * 3 / 4) - segment);
+        return new(age, keptMiB << 20) { LosesRecords = refusesWhenFull is { } refuses ? !refuses : servesKms };
     }
 }

@@ -78,7 +78,9 @@ public sealed class DeploymentPlan(
         var record = RegionRecord
             .Parse(region, wanted.Store, wanted.S3Endpoint, wanted.S3Region, wanted.S3Credentials, folder)
             .WithS3Options(wanted.S3Ca is null ? null : Path.GetFullPath(wanted.S3Ca, folder), wanted.S3Encryption, wanted.S3KmsKey);
-        if (new RegionFiles(layout).Read(region) is not { } current || current with { IsMarked = record.IsMarked } != record)
+        var current = new RegionFiles(layout).Read(region);
+        var isAsWanted = current is not null && current with { IsMarked = record.IsMarked } == record;
+        if (!isAsWanted)
         {
             yield return new PlannedStep($"keep the backups of {region} in {record.Store}", cancel =>
                 new RepositoryChange(layout).RunAsync(region, record, Path.GetFullPath(wanted.Key, folder), cancel)

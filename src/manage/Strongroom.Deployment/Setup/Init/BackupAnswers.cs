@@ -27,7 +27,8 @@ internal static class BackupAnswers
         var record = RegionRecord
             .Parse(region, answers.Backups!, endpoint, answers.S3Region, answers.S3Credentials, folder)
             .WithS3Options(answers.S3Ca, null, null);
-        if (present is null || (present.Bucket?.Name ?? present.Store) != (record.Bucket?.Name ?? record.Store))
+        static string PlaceOf(RegionRecord repository) => repository.Bucket?.Name ?? repository.Store;
+        if (present is null || PlaceOf(present) != PlaceOf(record))
         {
             return record;
         }

@@ -115,7 +115,8 @@ public sealed class ProductionSetup(
 
     public override NewHsm ChooseHsm(DeployedCluster cluster, int index)
     {
-        var hsm = new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, ParseAddress(answers.Hsms![Math.Min(index, HsmCount - 1)]));
+        var address = ParseAddress(answers.Hsms![Math.Min(index, HsmCount - 1)]);
+        var hsm = new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, address);
         if (index > 0)
         {
             return hsm; // It takes the rest from the first one.
@@ -124,7 +125,7 @@ public sealed class ProductionSetup(
         var chosen = RootOptions.Where(option => option.Value is not (null or InitAnswers.None));
         var options = chosen.SelectMany(option => new[] { option.Name, option.Value! }).ToList();
 
-        // The saved answers stay as they are when the module is updated.
+        // An existing HSM's module comes first, because the saved answers don't change when the module is updated.
         if (NamesFipsModule && _clusters.Hsms(cluster).All(existing => FipsFiles.Of(Layout, existing.Id) is null))
         {
             options.AddRange(new FipsFiles(answers.FipsModule!, answers.FipsConfig!).Options);
@@ -380,7 +381,8 @@ public sealed class ProductionSetup(
             );
         }
 
-        WireSetting[] missing = [.. offers.Where(offer => offer.IsWanted == true).Select(offer => new WireSetting(offer.Name, "on")).Except(settings)];
+        var wanted = offers.Where(offer => offer.IsWanted == true).Select(offer => new WireSetting(offer.Name, "on"));
+        WireSetting[] missing = [.. wanted.Except(settings)];
         if (missing is not [])
         {
             var admin = await AsAdminAsync(cancel);

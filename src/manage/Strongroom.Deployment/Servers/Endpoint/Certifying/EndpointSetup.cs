@@ -88,10 +88,11 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             var lacksNames = sharedNames.Except(record.AllNames).Any();
             var named = lacksNames ? record with { Names = string.Join(',', record.AllNames.Union(sharedNames)) } : record;
 
+            bool IsUpgradingFrom01() => Setting.Read(local.Committed, Setting.CommonIdentities) is not null;
+            bool HasDeploymentsCa() => local.Revision > 0 || (local.Home != RecordHome.File && IsUpgradingFrom01());
+
             // After `--new-ca` on another machine, this endpoint keeps its certificate until its clients have the new CA.
-            var isDue = record.AwaitsCertificate
-                ? local.Revision > 0 || (local.Home != RecordHome.File && Setting.Read(local.Committed, Setting.CommonIdentities) is not null)
-                : named != record && Authority.IsInUse;
+            var isDue = record.AwaitsCertificate ? HasDeploymentsCa() : named != record && Authority.IsInUse;
             if (isDue)
             {
                 record = Authority.HasInstalled(record.Address) ? record with { AwaitsCertificate = false } : Issue(named with { AwaitsCertificate = false });
@@ -123,7 +124,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         var record = heldBack ?? _files.Read();
         if (record is { PlainHttp: true } && address is not null && !IPAddress.IsLoopback(address))
         {
-            address = null;
+            address = null; // An endpoint without TLS gets only a loopback address.
         }
 
         bool MayKeep(IPAddress former) => former.Equals(address) || (IPAddress.IsLoopback(former) ? address is null : !isTrial);

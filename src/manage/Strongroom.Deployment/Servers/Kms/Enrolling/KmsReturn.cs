@@ -28,7 +28,8 @@ internal static class KmsReturn
         var isInUse = new KmsFiles(layout).Read()?.Cluster == cluster.Cluster;
         var files = new KmsFiles(isInUse ? layout : layout.RestoredKms);
         var records = new OlderRecords(files.Folder);
-        if ((!isInUse && new KmsInBackups(layout).WaitingCluster != cluster.Cluster) || !files.HasFolder || records.WentBack)
+        var isOfCluster = isInUse || new KmsInBackups(layout).WaitingCluster == cluster.Cluster;
+        if (!isOfCluster || !files.HasFolder || records.WentBack)
         {
             return null;
         }
@@ -58,6 +59,9 @@ internal static class KmsReturn
         // The question changes if another server reports newer records meanwhile.
         HashSet<Acceptance> approved = [];
         var retry = new PollTimer(MaxRetry, time);
+
+        // Repeats until the KMS has checked its keys and serves. It fails after MaxWait, or already after MaxRetry
+        // if only admins can help.
         for (var poll = new PollTimer(MaxWait, time); ; await poll.PauseAsync(cancel))
         {
             var report = await kms.ReadAsync(cancel);

@@ -20,9 +20,11 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
         try
         {
             var refused = 0;
-            foreach (var notices in (await LogNotice.ListAsync(repository, cancel)).GroupBy(notice => (notice.Cluster, notice.Source)))
+            var all = await LogNotice.ListAsync(repository, cancel);
+            foreach (var ofLog in all.GroupBy(notice => (notice.Cluster, notice.Source)))
             {
-                var isHandled = await TryExpireAsync([.. notices.OrderBy(notice => notice.Part, StringComparer.Ordinal)], isDryRun, cancel);
+                LogNotice[] oldestFirst = [.. ofLog.OrderBy(notice => notice.Part, StringComparer.Ordinal)];
+                var isHandled = await TryExpireAsync(oldestFirst, isDryRun, cancel);
                 refused += isHandled ? 0 : 1;
             }
 
@@ -42,8 +44,9 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
         var repositoryTime = await logs.ReadClockAsync(cancel);
         var now = repositoryTime < time.GetUtcNow() ? repositoryTime : time.GetUtcNow();
         var source = await ExpiringSource.ListAsync(logs, name, cancel);
-        var announced = await source.FindExpiredAsync((part, _) => string.CompareOrdinal(part, lastPart) <= 0, cancel);
-        var due = await source.FindExpiredAsync((part, end) => string.CompareOrdinal(part, lastPart) <= 0 && now - end >= _minAge, cancel);
+        bool IsAnnounced(string part) => string.CompareOrdinal(part, lastPart) <= 0;
+        var announced = await source.FindExpiredAsync((part, _) => IsAnnounced(part), cancel);
+        var due = await source.FindExpiredAsync((part, end) => IsAnnounced(part) && now - end >= _minAge, cancel);
         var keepsYoungParts = due.Count < announced.Count;
         if (keepsYoungParts)
         {
@@ -62,7 +65,9 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
                 progress.Line($"The log {name} {(isDryRun ? "would be" : "is")} deleted up to {newest}.");
             }
 
-            foreach (var notice in notices.SkipLast(keepsYoungParts ? 1 : 0).Where(_ => !isDryRun))
+            // The newest notice stays while some of its parts do.
+            var fulfilled = keepsYoungParts ? notices[..^1] : notices;
+            foreach (var notice in isDryRun ? [] : fulfilled)
             {
                 await notice.DeleteAsync(repository, cancel);
             }

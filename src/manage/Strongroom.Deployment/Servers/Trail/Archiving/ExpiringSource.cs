@@ -37,8 +37,9 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
         {
             if (!isOver(part, await FindEndAsync(part, cancel)))
             {
-                // DeleteAsync keeps the marks of the newest expired part. If only they are left, nothing is due.
-                return expired is [var only] && FilesOf(only).All(name => name == MarksOf(only)) ? [] : expired;
+                // DeleteAsync keeps the marks of the newest expired part.
+                var areOnlyMarksLeft = expired is [var only] && FilesOf(only).All(name => name == MarksOf(only));
+                return areOnlyMarksLeft ? [] : expired;
             }
 
             expired.Add(part);
@@ -66,7 +67,8 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
 
         if (expired.Count == _parts.Length)
         {
-            foreach (var name in pieces.Select(piece => piece.File).Where(LogPiece.IsCertificate).Distinct().Append(MarksOf(expired[^1])))
+            var certificates = pieces.Select(piece => piece.File).Where(LogPiece.IsCertificate).Distinct();
+            foreach (var name in certificates.Append(MarksOf(expired[^1])))
             {
                 await DeleteFileAsync(name, cancel);
             }

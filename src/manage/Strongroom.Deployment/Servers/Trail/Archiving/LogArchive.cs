@@ -105,7 +105,8 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
         return new(repository, log) { NoteMissing = name => _readBack.Remove(LogPiece.StemOf(name)) };
     }
 
-    // The newest bytes are left out. So a part is checked when its local copy will soon go, and a restart does not download the whole log.
+    // Verifies the repository's copies of the oldest parts, but not of the newest bytes. So a part is checked shortly
+    // before its local copy is deleted, and a restart does not download the whole log.
     private async Task ReadBackAsync(LogShipper shipper, IReadOnlyList<(string Path, long? Final)> files, long newestBytes, CancellationToken cancel)
     {
         var completeParts = files
@@ -133,7 +134,8 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
 
         async Task<bool> IsStoredAsync(string part)
         {
-            if (filesOf[part].Any(file => file.Final is not null))
+            var isGrowing = filesOf[part].Any(file => file.Final is not null);
+            if (isGrowing)
             {
                 return false;
             }

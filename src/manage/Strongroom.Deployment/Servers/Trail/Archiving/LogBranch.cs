@@ -63,7 +63,8 @@ internal readonly record struct LogBranch(string Log, int Number)
 
         var parts = pieces.Where(piece => HasRecords(piece.File)).GroupBy(piece => LogPiece.StemOf(piece.File));
         var newestPart = parts.MaxBy(part => part.Key, StringComparer.Ordinal);
-        return newestPart is null ? [] : [.. newestPart.GroupBy(piece => piece.File, (_, same) => same.MaxBy(piece => piece.Offset + piece.Length)!)];
+        var files = newestPart?.GroupBy(piece => piece.File) ?? [];
+        return [.. files.Select(file => file.MaxBy(piece => piece.Offset + piece.Length)!)];
     }
 
     private async Task<bool> MatchesDiskAsync(LogRepository repository, LogPiece piece, Dictionary<string, string> onDisk, CancellationToken cancel)

@@ -19,11 +19,13 @@ internal static class LogForecast
             return null;
         }
 
-        var days = DaysFor(limits.Bytes - onlyHere.Sum(part => part.Bytes), BytesPerDay([.. parts.Select(part => (part.End, part.Bytes))], now));
+        var bytesLeft = limits.Bytes - onlyHere.Sum(part => part.Bytes);
+        var days = DaysFor(bytesLeft, BytesPerDay([.. parts.Select(part => (part.End, part.Bytes))], now));
 
         // No disk can keep a log without a time limit, so such a log is measured against the default.
         var wantedDays = limits.Age == TimeSpan.MaxValue ? TrailKeeping.DefaultDays : limits.Age.TotalDays;
-        return (now - onlyHere[0].End).TotalDays + days < wantedDays ? days : null;
+        var ageAtLoss = (now - onlyHere[0].End).TotalDays + days;
+        return ageAtLoss < wantedDays ? days : null;
     }
 
     /// <summary>Returns the bytes by which a log in the repository grows each day, after those that expire.</summary>

@@ -48,7 +48,8 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
         return Task.WhenAll(sends.Append(_ended.SendAllAsync(time.GetUtcNow(), cancel)));
     }
 
-    /// <summary>Whether the trail must free a part. Until a part is read back, it may use 5 % more.</summary>
+    /// <summary>Whether the trail must free a part. It may exceed its limit by 5 % while it waits for a part to be
+    /// read back from the repository.</summary>
     public bool IsTrailTooLarge(long bytes)
     {
         if (_retention.Find() is not { Bytes: var limit } || bytes <= limit)
@@ -150,7 +151,8 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
         var parts =
             from path in listFiles()
             where LogPiece.HasAllRecords(path) && Path.GetExtension(path) == ".gz"
-            select (LocalLogs.EndOf(path), LocalLogs.CountWritten(path), string.CompareOrdinal(Path.GetFileName(path), archive?.LastSent) < 0);
+            let isStored = string.CompareOrdinal(Path.GetFileName(path), archive?.LastSent) < 0
+            select (LocalLogs.EndOf(path), LocalLogs.CountWritten(path), isStored);
         if (LogForecast.FindDaysUntilLoss([.. parts], limits, time.GetUtcNow()) is not { } days)
         {
             return null;

@@ -33,7 +33,8 @@ internal sealed class LogTransfer(LogRepository former, LogRepository present)
         string? conflict = null;
 
         // The newest branch is first, so that its machine never continues an earlier one.
-        foreach (var branches in sources.Select(LogBranch.Parse).OrderByDescending(branch => branch.Number).GroupBy(branch => branch.Log))
+        var newestFirst = sources.Select(LogBranch.Parse).OrderByDescending(branch => branch.Number);
+        foreach (var branches in newestFirst.GroupBy(branch => branch.Log))
         {
             var listed = await present.ListSourcesAsync(cancel);
             var newestInPresent = LogBranch.Newest(branches.Key, listed);
@@ -65,7 +66,8 @@ internal sealed class LogTransfer(LogRepository former, LogRepository present)
         await CopyPiecesAsync(source, pieces, arrived.Pieces, cancel);
 
         var finished = (await present.ListFilesAsync(source, cancel)).Pieces.ToLookup(piece => piece.File);
-        var unfinished = growing.Where(file => LogPiece.Whole(finished[file]) is null && LogPiece.Whole(finished[$"{file}.gz"]) is null);
+        bool IsWhole(string file) => LogPiece.Whole(finished[file]) is not null;
+        var unfinished = growing.Where(file => !IsWhole(file) && !IsWhole($"{file}.gz"));
         foreach (var name in unfinished.Order(StringComparer.Ordinal))
         {
             await present.AddFolderAsync([source, name], isListed: arrived.Growing.Contains(name), cancel);

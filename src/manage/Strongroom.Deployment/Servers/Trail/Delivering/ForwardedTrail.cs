@@ -110,6 +110,7 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
 
         try
         {
+            // A part that has lost its lines to the size limit or the retention can't be compared, so it passes.
             return read.Bytes == 0 || read.IsFinished || listed.Use(part => part.Form > PartForm.Compressed || HasEnding(part, read));
         }
         catch (Exception cut) when (cut is InvalidDataException or EndOfStreamException)

@@ -75,14 +75,15 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     private async Task<string?> SignAsync(TrailMark mark, CancellationToken cancel)
     {
         var signature = await _anchoring.SignAsync(_folders.Present, mark, cancel);
-        Interlocked.Add(ref _signatureCount, signature is null ? 0 : 1);
-        _signingOutage = signature is null ? _signingOutage ?? new PollTimer(TimeSpan.FromMinutes(1)) : null;
-        if (_signingOutage is { IsOver: true })
+        if (signature is { } signed)
         {
-            throw new IOException(_anchoring.Cause);
+            Interlocked.Increment(ref _signatureCount);
+            _signingOutage = null;
+            return signed.Text;
         }
 
-        return signature?.Text;
+        _signingOutage ??= new PollTimer(TimeSpan.FromMinutes(1));
+        return _signingOutage is { IsOver: true } ? throw new IOException(_anchoring.Cause) : null;
     }
 
     private Task LinkAsync(CancellationToken stop) => _jobs.RepeatAsync("linking the trail", Second / 2, cancel => Task.Run(_folders.Link, cancel), stop);
@@ -143,7 +144,8 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         finalDeadline.CancelAfter(4 * Second);
         await SendAsync(withAuditLogs: true, finalDeadline.Token);
 
-        // After a failure, only the timer starts the next attempt.
+        // Sends the trail after each new signature, and all logs when the timer ends. After a failure, only the timer
+        // starts the next attempt.
         Task StepAsync(CancellationToken cancel)
         {
             var signatures = Interlocked.Read(ref _signatureCount);

@@ -68,7 +68,8 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
                 }
 
                 var now = time.GetUtcNow();
-                commands.MoveTo(calls, lastMove ?? DeploymentLogs.FindSigned(_folders.Own)?.Signature!.Head.Time ?? DateTimeOffset.MinValue, now);
+                var since = lastMove ?? DeploymentLogs.FindSigned(_folders.Own)?.Signature!.Head.Time;
+                commands.MoveTo(calls, since ?? DateTimeOffset.MinValue, now);
                 lastMove = now;
                 await marker.RunAsync(isLast, cancel);
             }

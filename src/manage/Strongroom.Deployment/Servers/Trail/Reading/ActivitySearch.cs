@@ -112,12 +112,14 @@ public sealed class ActivitySearch(string account, string firstAccount)
         return DateTimeOffset.TryParse($"{logged["eventTime"]}", CultureInfo.InvariantCulture, out var eventTime)
             && eventTime >= Since
             && eventTime < Until
-            && (recipient == account || resources.Any(arn => arn.Split(':').ElementAtOrDefault(4) == account))
+            && (recipient == account || resources.Any(arn => AccountOf(arn) == account))
             && HasUser(logged)
             && ContainsText(logged["requestID"], Request)
             && ContainsText(logged["eventName"], Operation)
             && IsAboutTarget()
             && IsShown(logged);
+
+        static string? AccountOf(string arn) => arn.Split(':').ElementAtOrDefault(4);
 
         bool IsAboutTarget() =>
             Key is { } key ? LoggedCall.TryParse(line) is { } call && key.Takes(call with { Account = recipient }) : HasTarget(logged, resources, recipient);
@@ -153,8 +155,9 @@ public sealed class ActivitySearch(string account, string firstAccount)
         if (Target.Split(':') is ["arn", _, "iam", "", var owner, var path] && path.Split('/') is [var kind, .., var name])
         {
             var parameters = logged["requestParameters"] as JsonObject ?? [];
-            return (owner == recipient && $"{parameters[kind + "Name"]}" == name)
-                || parameters.Select(member => $"{member.Value}").Concat(resources).Any(arn => Partitions.Stored(arn) == Partitions.Stored(Target));
+            var isNamed = owner == recipient && $"{parameters[kind + "Name"]}" == name;
+            var arns = parameters.Select(member => $"{member.Value}").Concat(resources);
+            return isNamed || arns.Any(arn => Partitions.Stored(arn) == Partitions.Stored(Target));
         }
 
         return ContainsText(logged["requestParameters"], Target)

@@ -103,7 +103,8 @@ public static class ArchivedAuditLogs
         CancellationToken cancel
     )
     {
-        var fullest = pieces.GroupBy(piece => piece.Total).MaxBy(LogPiece.EndOf)?.ToArray() ?? [];
+        var versions = pieces.GroupBy(piece => piece.Total);
+        var fullest = versions.MaxBy(LogPiece.EndOf)?.ToArray() ?? [];
         foreach (var piece in LogPiece.From(0, fullest).TakeWhile(piece => piece.Offset < neededBytes))
         {
             if (await store.TryGetAsync(branch.Source, piece, cancel) is not { } content)
@@ -123,7 +124,7 @@ public static class ArchivedAuditLogs
             ? retention.FindInRepository(cluster)?.Audit
             : DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster).Max(hsm => (TimeSpan?)retention.ReadAuditLimits(hsm).Age);
 
-        // No log is older than this, and a longer time might not fit into a date.
+        // A retention that reaches back before 1970 counts as none, because subtracting it from a date could overflow.
         return age < TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch ? age : null;
     }
 }

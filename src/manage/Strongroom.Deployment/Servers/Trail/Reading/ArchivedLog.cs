@@ -19,7 +19,8 @@ internal sealed class ArchivedLog : ITrailArchive
         _store = store;
         _source = source;
         _cancel = cancel;
-        Finished = pieces.GroupBy(piece => piece.File, (_, same) => LogPiece.Whole(same)).OfType<LogPiece[]>().ToDictionary(chain => chain[0].File);
+        var wholeFiles = pieces.GroupBy(piece => piece.File).Select(LogPiece.Whole).OfType<LogPiece[]>();
+        Finished = wholeFiles.ToDictionary(chain => chain[0].File);
         Growing = [.. growing.Where(name => !Finished.ContainsKey(name) && !Finished.ContainsKey($"{name}.gz"))];
         Names = Finished.Keys.Concat(growing).ToHashSet();
         var indexes = Finished.Keys.Where(name => name.EndsWith(".jsonl.index", StringComparison.Ordinal)).Order(StringComparer.Ordinal);

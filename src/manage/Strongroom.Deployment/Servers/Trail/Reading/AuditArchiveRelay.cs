@@ -59,6 +59,8 @@ public static class AuditArchiveRelay
         async Task<AuditCopies> ListAsync(string cluster, CancellationToken cancel)
         {
             var archive = await listArchive(cluster, cancel);
+
+            // A segment can have several copies. An index tells them apart.
             var copies = archive
                 .Segments.GroupBy(copy => (copy.Hsm, copy.Number))
                 .SelectMany(same => same.Index())

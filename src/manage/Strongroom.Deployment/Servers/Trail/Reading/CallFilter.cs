@@ -71,7 +71,8 @@ public sealed record CallFilter
     // A session is ROLE/SESSION. Its short name is the role, because the caller can choose any session name.
     private bool IsUser(LoggedCall call)
     {
-        var shortName = call.User.Split('/')[call.IsSession ? 0 : ^1];
+        var segments = call.User.Split('/');
+        var shortName = call.IsSession ? segments[0] : segments[^1];
         string[] names = [call.Caller, call.User, shortName, call.AssumedBy, LoggedCall.NameIn(call.AssumedBy), call.AssumedBy.Split('/')[^1]];
         return names.Any(name => name.Length > 0 && Same(name, User))
             || (User!.Split(':') is ["arn", var partition, "iam", "", var account, var role] && IsSessionOf(call, partition, account, role));

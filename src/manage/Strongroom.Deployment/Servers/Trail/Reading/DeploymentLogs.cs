@@ -95,9 +95,8 @@ public sealed class DeploymentLogs
     {
         var waiting = new CommandEvents(_layout).Read().Select(command => (Id: $"{command.Event["eventID"]}", Line: command.Event.ToJsonString())).ToArray();
         List<string>[] byLog = [.. Logs.Select(log => search.NotingCounted(_counted).ReadNewest(log, count, cancel))];
-        var commands = waiting
-            .Where(command => takes(command.Line) && !byLog[0].Exists(line => line.Contains(command.Id, StringComparison.Ordinal)))
-            .Select(command => command.Line);
+        bool IsInOwnLog(string id) => byLog[0].Exists(line => line.Contains(id, StringComparison.Ordinal));
+        var commands = waiting.Where(row => takes(row.Line) && !IsInOwnLog(row.Id)).Select(row => row.Line);
 
         // The branches of a log begin with the same lines.
         return [.. byLog.SelectMany(lines => lines).Distinct().Concat(commands).OrderBy(TimeOf).TakeLast(count)];
@@ -202,8 +201,10 @@ public sealed class DeploymentLogs
         }
 
         // This machine's log must reach its anchor. A copy of another log may be behind: that is a gap, not a break.
-        var isDue = log == Logs[0] || (log == Listing.BranchesOf(id)[^1] && log.Outage is null && anchor.Sequence <= log.Newest?.Signature!.Head.Sequence);
-        return isDue ? (anchor.Sequence, AuditDigest.From(anchor.Chain.Span)) : null;
+        bool IsNewestBranch() => log == Listing.BranchesOf(id)[^1];
+        bool HasCaughtUp() => log.Outage is null && anchor.Sequence <= log.Newest?.Signature!.Head.Sequence;
+        var mustReachAnchor = log == Logs[0] || (IsNewestBranch() && HasCaughtUp());
+        return mustReachAnchor ? (anchor.Sequence, AuditDigest.From(anchor.Chain.Span)) : null;
     }
 
     private LogGap[] FindCounted()

@@ -34,11 +34,12 @@ public sealed record KeySelection(string Name)
     }
 
     /// <summary>Only resources and the parameters that name keys count. A caller can write any text into an encryption context.</summary>
-    public bool Takes(LoggedCall call) =>
-        call
-            .Keys.Append(call.NamedKey)
-            .Concat(call.OtherNames)
-            .Any(named => named.Length > 0 && KeysOfAlias.Append(Name).Any(wanted => IsSame(wanted, named, call)));
+    public bool Takes(LoggedCall call)
+    {
+        var namesInCall = call.Keys.Append(call.NamedKey).Concat(call.OtherNames).Where(named => named.Length > 0);
+        var wantedNames = KeysOfAlias.Append(Name);
+        return namesInCall.Any(named => wantedNames.Any(wanted => IsSame(wanted, named, call)));
+    }
 
     /// <summary>Adds the keys that the alias has named at any time in the trail. A search for a short period needs the earlier changes too.</summary>
     /// <param name="read">Returns the events of all machines that match a search.</param>
@@ -86,6 +87,7 @@ public sealed record KeySelection(string Name)
             return false;
         }
 
+        // A null region or account matches any.
         var (region, account) = PlaceOf(wanted) ?? (null, IsAlias(wanted) ? Account : null);
         var place = PlaceOf(named) ?? (call.Region, call.Account);
         if ((region is not null && region != place.Region) || (account is not null && account != place.Account))

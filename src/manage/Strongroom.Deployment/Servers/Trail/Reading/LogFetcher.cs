@@ -86,7 +86,8 @@ internal sealed class LogFetcher(LogRepository store, string copies)
 
         foreach (var name in needed.OrderBy(IsMarks).ThenBy(name => name, StringComparer.Ordinal))
         {
-            if (growingPieces.TryGetValue(name, out var added) || (IsMarks(name) && copy.Has(name)))
+            var added = growingPieces.GetValueOrDefault(name); // Null for a finished file.
+            if (added is not null || (IsMarks(name) && copy.Has(name)))
             {
                 await copy.AppendAsync(name, added ?? [.. stored.Finished[name]], DownloadAsync, cancel);
             }

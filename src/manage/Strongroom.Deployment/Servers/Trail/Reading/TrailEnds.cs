@@ -47,8 +47,12 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
             .Concat(FindUnsigned());
 
     // Whether the log has fewer marks than its anchor. The own log may lack one: the cluster stores a signature first.
-    public bool IsBehind(WireTrailAnchor anchor) =>
-        (NewestOf(anchor.Log)?.Signature!.Head.Sequence ?? 0) + (anchor.Log == listing.Own ? 1UL : 0) < anchor.Sequence;
+    public bool IsBehind(WireTrailAnchor anchor)
+    {
+        var marks = NewestOf(anchor.Log)?.Signature!.Head.Sequence ?? 0;
+        var mayLack = anchor.Log == listing.Own ? 1UL : 0;
+        return marks + mayLack < anchor.Sequence;
+    }
 
     private static string CallsTo(string machine) => $"The calls to the servers of the machine {Printable.Text(machine)}";
 
@@ -85,7 +89,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
 
         var until = FindLatestCall(id, end);
 
-        // A cluster that was restored has no anchor of a log that began after its backup.
+        // A log without an anchor also counts as left: a restored cluster has none for logs newer than its backup.
         var hasLeft = anchors is not null && anchor is not { IsMember: true };
         var isExpired = (until ?? end) < expiredBefore;
         if (!hasLeft || isExpired || TrailClosure.IsClosed(listing.BranchesOf(id)[^1]))
@@ -114,7 +118,8 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
             return Gap(GapCause.Deleted, "this machine's log was shortened. Run `strongroom trail verify`");
         }
 
-        if (failure is null && !anchor.IsMember && head?.Sequence + MaxUnsentMarks >= anchor.Sequence)
+        var lacksOnlyLastMarks = head?.Sequence + MaxUnsentMarks >= anchor.Sequence;
+        if (failure is null && !anchor.IsMember && lacksOnlyLastMarks)
         {
             return Gap(GapCause.UnknownEnd, "the machine has left the cluster before it sent them to the backup repository");
         }
