@@ -141,7 +141,7 @@ public sealed class VolumeControl(VolumeKeys kms)
         var devices = await LoopDevices.OfAsync(path);
         if (devices.Length == 0)
         {
-            return; // A plain copy of the file has the same id, and its mounts must stay.
+            return; // Not attached. Mounts with this volume's id would belong to a copy of the file, and must stay.
         }
 
         foreach (var mountPoint in FindMounts(devices, volume))

@@ -77,9 +77,12 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
             await tls.WriteAsync(request, limit.Token);
             await tls.ReadExactlyAsync(head, limit.Token);
             var length = BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(4));
-            var response = length is >= 0 and <= TtlvCodec.MaxResponseSize - TtlvCodec.HeadSize
-                ? secrets.NewSecret(head.Length + length)
-                : throw new IOException("Its response is too large, or is not KMIP.");
+            if (length is < 0 or > TtlvCodec.MaxResponseSize - TtlvCodec.HeadSize)
+            {
+                throw new IOException("Its response is too large, or is not KMIP.");
+            }
+
+            var response = secrets.NewSecret(head.Length + length);
             head.CopyTo(response, 0);
             await tls.ReadExactlyAsync(response.AsMemory(head.Length), limit.Token);
             return response;
@@ -89,8 +92,9 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
                 && !cancel.IsCancellationRequested
             )
         {
+            var cause = limit.IsCancellationRequested ? "it does not answer." : failed.GetBaseException().Message;
             throw new RefusalException(
-                $"The connection to {address.Server} has failed: {(limit.IsCancellationRequested ? "it does not answer." : failed.GetBaseException().Message)}",
+                $"The connection to {address.Server} has failed: {cause}",
                 $"Check the address, and ca.crt and client.pem in {address.Folder}.",
                 failed
             );

@@ -91,7 +91,8 @@ public sealed class KmipMigration
                 }
 
                 offset += page.Length;
-                if (ids.Count < offset)
+                var hasRepeatedIds = ids.Count < offset;
+                if (hasRepeatedIds)
                 {
                     throw Refusals.Invalid("Its list has changed meanwhile, or it ignores Offset Items.");
                 }
@@ -103,8 +104,8 @@ public sealed class KmipMigration
         }
     }
 
-    // Returns the oldest object first, so that Locate (newest first) has the same order in the target. But the
-    // newest of several objects with one name goes ahead, because it must get the name.
+    // Reverses the source's list (newest first), so that Locate later returns the same order in the target.
+    // If several objects share a name, the newest is moved before all others, because it must get the name.
     private async Task<List<string>> InOrderAsync(List<string> listed)
     {
         List<(string Id, string Name)> names = [];
@@ -123,8 +124,8 @@ public sealed class KmipMigration
         }
 
         var namesakes = names.GroupBy(entry => entry.Name, entry => entry.Id).Where(ids => ids.Count() > 1);
-        var owners = namesakes.Select(ids => ids.First());
-        return [.. owners.Reverse().Union(Enumerable.Reverse(listed))];
+        var newestOfEachName = namesakes.Select(ids => ids.First());
+        return [.. newestOfEachName.Reverse().Union(Enumerable.Reverse(listed))];
     }
 
     private async Task MoveAsync(Ttlv id)
@@ -145,11 +146,13 @@ public sealed class KmipMigration
             attributes.Set(original.Require(KmipTag.ObjectType, null));
             kind = $"{attributes.Type}";
             var result = await CopyAsync(id, attributes, ObjectContent.In(original, attributes.Type), secrets);
-            _report.Add(
-                kind,
-                name,
-                unknown is [] ? result : result with { Detail = $"{result.Detail}; without the attributes {string.Join(", ", unknown)}", NeedsOriginal = true }
-            );
+            if (unknown is not [])
+            {
+                var detail = $"{result.Detail}; without the attributes {string.Join(", ", unknown)}";
+                result = result with { Detail = detail, NeedsOriginal = true };
+            }
+
+            _report.Add(kind, name, result);
         }
         catch (AwsException refusal)
         {
@@ -158,14 +161,17 @@ public sealed class KmipMigration
         }
     }
 
+    private async Task<Ttlv[]> FindInTargetAsync(KmipAttribute attribute, KmipBatch secrets) =>
+        (await _target.CallAsync(secrets, Operation.Locate, attribute.Write(_target.Version))).All(UniqueIdentifier);
+
     private async Task<MoveResult> CopyAsync(Ttlv id, AttributeSet attributes, Ttlv content, KmipBatch secrets)
     {
-        var isNew = (await _target.CallAsync(secrets, Operation.Locate, KmipAttribute.Read(id).Write(_target.Version))).All(UniqueIdentifier) is [];
+        var isNew = await FindInTargetAsync(KmipAttribute.Read(id), secrets) is [];
         if (isNew && _report.IsDryRun)
         {
             foreach (var name in attributes.All.Where(attribute => attribute.Value.Tag == Name))
             {
-                if ((await _target.CallAsync(secrets, Operation.Locate, name.Write(_target.Version))).All(UniqueIdentifier) is [var owner, ..])
+                if (await FindInTargetAsync(name, secrets) is [var owner, ..])
                 {
                     return new(MoveOutcome.Moved, $"the target may refuse it, because {owner.Text} has the same name there", NeedsOriginal: true);
                 }

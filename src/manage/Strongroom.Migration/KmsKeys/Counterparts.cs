@@ -47,6 +47,7 @@ internal sealed class Counterparts
                 else if (tags.Count == MaxTags)
                 {
                     var key = await target.DescribeAsync(arn);
+                    // The description of such a copy ends with " [migrated-from ARN]".
                     if (key.Field("Description").Split(Mark) is [_, .., [.. var original, ']']])
                     {
                         counterparts.Add(original, key);

@@ -28,7 +28,8 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
     /// <summary>Returns why the file must not be imported, or null. A key never accepts other material later, so this runs before the key is created.</summary>
     public async Task<MoveResult?> CheckAsync(JsonObject? copy, bool loosens)
     {
-        if (!IsImported || !IsMissingIn(copy) || LacksFile)
+        var willImport = IsImported && IsMissingIn(copy) && !LacksFile;
+        if (!willImport)
         {
             return null;
         }
@@ -46,7 +47,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
         var answer = await AskAsync(source, key);
         var material = File.ReadAllBytes(FilePath);
         using var clearedOnExit = new ClearedBytes(material);
-        var isSame = MaterialCheck.Gives(SpecOf(key), material, _challenge, answer);
+        var isSame = MaterialCheck.Gives(SpecOf(key), material, _challenge, answer); // null: can't be computed here
         return isSame == false ? MoveResult.Failed($"{FileName} is not the material of this key, and was not imported; correct the file") : null;
     }
 

@@ -40,11 +40,11 @@ internal sealed class KeyAttachments(
 
     private async Task CopyGrantsAsync(JsonObject key, string copyId, bool mayLoosen)
     {
-        var unmatchedInTarget = copyId is "" ? [] : await target.GrantsAsync(copyId);
+        var unmatchedInTarget = copyId is "" ? [] : await target.GrantsAsync(copyId); // "": a dry run without a copy
         foreach (var grant in await source.GrantsAsync(key.Field("Arn")))
         {
             var match = unmatchedInTarget.Find(other => JsonNode.DeepEquals(TermsOf(other), TermsOf(grant)));
-            var isPresent = match is not null && unmatchedInTarget.Remove(match);
+            var isPresent = match is not null && unmatchedInTarget.Remove(match); // Each grant can match only once.
             report.Add("grant", NameOf(key, grant), isPresent ? new(MoveOutcome.Present, "") : await CopyGrantAsync(grant, copyId, mayLoosen));
         }
 

@@ -71,7 +71,8 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
     {
         var actual = await ReadCopyAsync("Description");
         var mark = Counterparts.MarkOf(Arn);
-        var wanted = key.Field("Description") + (actual.EndsWith(mark, StringComparison.Ordinal) ? mark : "");
+        var markToKeep = actual.EndsWith(mark, StringComparison.Ordinal) ? mark : "";
+        var wanted = key.Field("Description") + markToKeep;
         var request = new JsonObject { ["Description"] = wanted };
         Task<JsonObject> UpdateAsync() => target.CallAsync("UpdateKeyDescription", copyId, request);
         return wanted == actual ? null : new("the descriptions differ", CanLoosen: false, UpdateAsync);
@@ -153,10 +154,12 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
         var hasOtherPeriod = wanted.Field(Period) is not "" && wanted.Field(Period) != actual.Field(Period);
         if (rotates && (!copyRotates || hasOtherPeriod))
         {
-            return new("the original rotates on another schedule", copyRotates, () => target.CallAsync("EnableKeyRotation", copyId, wanted.Pick(Period)));
+            Task ScheduleAsync() => target.CallAsync("EnableKeyRotation", copyId, wanted.Pick(Period));
+            return new("the original rotates on another schedule", CanLoosen: copyRotates, ScheduleAsync);
         }
 
-        return !rotates && copyRotates ? new("the original does not rotate", true, () => target.CallAsync("DisableKeyRotation", copyId)) : null;
+        Task DisableAsync() => target.CallAsync("DisableKeyRotation", copyId);
+        return !rotates && copyRotates ? new("the original does not rotate", CanLoosen: true, DisableAsync) : null;
     }
 
     private sealed record Change(string Difference, bool CanLoosen, Func<Task> Apply);

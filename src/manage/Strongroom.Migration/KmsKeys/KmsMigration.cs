@@ -135,15 +135,15 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
         var tags = (await source.TagsAsync(arn)).FindAll(KeySettings.IsCopied);
         string[] marks = awaitsMaterial ? [Counterparts.OriginTag, Counterparts.WaitingTag] : [Counterparts.OriginTag];
 
-        // Only Strongroom keeps ids, and it does not count these tags. Elsewhere they must fit into the tag limit.
+        // Strongroom (the only KMS that keeps ids) does not count these tags. Elsewhere, drop those that don't fit.
         // A copy without the waiting tag gets its material only with --loosen.
-        marks = options.KeepsIds ? marks : [.. marks.Take(Counterparts.MaxTags - tags.Count)];
-        if (marks is [])
+        string[] fittingMarks = options.KeepsIds ? marks : [.. marks.Take(Counterparts.MaxTags - tags.Count)];
+        if (fittingMarks is [])
         {
             request["Description"] = key.Field("Description") + Counterparts.MarkOf(arn);
         }
 
-        var ownTags = marks.Select(mark => new JsonObject { ["TagKey"] = mark, ["TagValue"] = arn });
+        var ownTags = fittingMarks.Select(mark => new JsonObject { ["TagKey"] = mark, ["TagValue"] = arn });
         request["Tags"] = new JsonArray([.. tags.Select(tag => tag.DeepClone()), .. ownTags]);
         return await target.CreateKeyAsync(request, options.KeepsIds ? key.Field("KeyId") : null, options.Loosens);
     }

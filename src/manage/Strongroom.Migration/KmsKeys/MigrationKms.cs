@@ -41,7 +41,7 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
         }
         catch (KmsClientException refused) when (refused.Code is "AlreadyExistsException" or "ValidationException")
         {
-            // The id is taken, or has another form. CreateKey reports any other invalid member again. The report names the new ARN.
+            // The id is taken or has another form, so let the KMS choose one. Any other fault fails again in CreateKey.
         }
 
         return (await CallAsync("CreateKey", request))["KeyMetadata"] as JsonObject ?? [];

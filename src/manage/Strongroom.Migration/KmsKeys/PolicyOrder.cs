@@ -18,6 +18,7 @@ internal static class PolicyOrder
         }
     }
 
+    // The limit must have each Allow of the policy, and the policy must have each Deny of the limit, or wider ones.
     // The versions must match, because they decide whether policy variables are replaced.
     private static bool IsWithin(JsonObject policy, JsonObject limit) =>
         policy.Field("Version") == limit.Field("Version")

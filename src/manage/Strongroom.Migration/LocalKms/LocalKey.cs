@@ -35,12 +35,14 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
     {
         if (entry.Material["BackingKeys"] is JsonArray and [.., JsonValue newest])
         {
-            return ReadSecret(entry.List == "Hmac" || statedSpec.StartsWith("HMAC", StringComparison.Ordinal), newest.ToString());
+            var isHmac = entry.List == "Hmac" || statedSpec.StartsWith("HMAC", StringComparison.Ordinal);
+            return ReadSecret(isHmac, newest.ToString());
         }
 
         if (PemOf(entry.Material) is { Length: > 0 } pem)
         {
-            return ReadPair(entry.List, statedSpec, entry.Metadata.Field("KeyUsage") is { Length: > 0 } usage ? usage : "SIGN_VERIFY", pem);
+            var usage = entry.Metadata.Field("KeyUsage") is { Length: > 0 } stated ? stated : "SIGN_VERIFY";
+            return ReadPair(entry.List, statedSpec, usage, pem);
         }
 
         return entry.Metadata.Field("Origin") == ImportedMaterial.Imported
@@ -56,9 +58,13 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
             return material.Field("PrivateKeyPem");
         }
 
-        return secret.Length == 64 && secret.All(char.IsAsciiHexDigit)
-            ? PemEncoding.WriteString("EC PRIVATE KEY", Convert.FromHexString($"302E0201010420{secret}A00706052B8104000A")) // RFC 5915
-            : throw new FormatException("PrivateKeyHex must be 64 hexadecimal digits");
+        if (secret.Length != 64 || !secret.All(char.IsAsciiHexDigit))
+        {
+            throw new FormatException("PrivateKeyHex must be 64 hexadecimal digits");
+        }
+
+        var ecPrivateKey = Convert.FromHexString($"302E0201010420{secret}A00706052B8104000A"); // DER, as in RFC 5915
+        return PemEncoding.WriteString("EC PRIVATE KEY", ecPrivateKey);
     }
 
     private static LocalKey ReadSecret(bool isHmac, string digits)
@@ -87,7 +93,8 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
                 return hasStatedType ? new(statedSpec, usage, [.. der], edwards?.PublicKey) : throw new CryptographicException();
             }
 
-            using var key = FileKey.FromText(pem, list == "Rsa" || statedSpec.StartsWith("RSA", StringComparison.Ordinal) ? Ckk.Rsa : Ckk.Ec);
+            var isRsa = list == "Rsa" || statedSpec.StartsWith("RSA", StringComparison.Ordinal);
+            using var key = FileKey.FromText(pem, isRsa ? Ckk.Rsa : Ckk.Ec);
             using AsymmetricAlgorithm pair = key.Type == Ckk.Rsa ? RSA.Create() : ECDsa.Create();
             pair.ImportSubjectPublicKeyInfo(key.PublicKey, out _);
             var spec = pair switch

@@ -25,10 +25,11 @@ internal static class LocalSeedKeys
     {
         try
         {
-            var key = entry.Id is "" ? throw new FormatException("it has no KeyId") : LocalKey.Read(entry);
+            var key = entry.Id is not "" ? LocalKey.Read(entry) : throw new FormatException("it has no KeyId");
             var spec = key?.Spec ?? MetadataText("KeySpec") ?? ImportedMaterial.Symmetric;
             var origin = MetadataText("Origin") ?? "AWS_KMS";
             var isSymmetric = spec == ImportedMaterial.Symmetric;
+            var canRotate = isSymmetric && origin != ImportedMaterial.Imported;
             return new(
                 entry.Id,
                 key is { IsSecretKey: true } ? Convert.ToHexString(key.Material) : null,
@@ -38,7 +39,7 @@ internal static class LocalSeedKeys
                 MetadataText("Description"),
                 Origin: origin,
                 OlderMaterials: isSymmetric && entry.Material["BackingKeys"] is JsonArray all ? [.. all.SkipLast(1).Select(older => $"{older}")] : null,
-                RotationDays: isSymmetric && origin != ImportedMaterial.Imported && entry.Entry["NextKeyRotation"] is not null ? 365 : null
+                RotationDays: canRotate && entry.Entry["NextKeyRotation"] is not null ? 365 : null
             );
         }
         catch (FormatException wrong)

@@ -21,6 +21,7 @@ internal sealed partial class SeedCopies(MigrationKms kms, MigrationReport repor
     /// <summary>Returns the key's metadata, or null.</summary>
     public async Task<JsonObject?> FindAsync(string id)
     {
+        // An earlier run may have created the key with a new id. Its tag then has the old one.
         if (IdOf(id) is null)
         {
             var counterparts = await _counterparts.Value;

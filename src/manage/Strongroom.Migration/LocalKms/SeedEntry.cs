@@ -22,7 +22,10 @@ internal sealed record SeedEntry(string List, JsonObject Entry)
         var lists = seed["Keys"] is JsonObject groups
             ? groups.Select(group => group.Value).OfType<JsonObject>().SelectMany(kinds => kinds)
             : [new("", seed["Keys"])];
-        return [.. lists.SelectMany(list => (list.Value as JsonArray ?? []).OfType<JsonObject>(), (list, entry) => new SeedEntry(list.Key, entry))];
+        return [.. lists.SelectMany(list => EntriesOf(list.Key, list.Value))];
+
+        static IEnumerable<SeedEntry> EntriesOf(string name, JsonNode? list) =>
+            (list as JsonArray ?? []).OfType<JsonObject>().Select(entry => new SeedEntry(name, entry));
     }
 
     public static string AliasNameOf(JsonObject alias)

@@ -127,7 +127,8 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
         var isComparable = key.PublicKey is not null || key.Spec is "HMAC_256" or "HMAC_384" or "HMAC_512";
         if (isMissing || !isComparable)
         {
-            await kms.ImportAsync(id, key.Material, key.IsSecretKey, isMissing ? [] : copy!.Pick("ValidTo"));
+            var expiryToKeep = isMissing ? [] : copy!.Pick("ValidTo");
+            await kms.ImportAsync(id, key.Material, key.IsSecretKey, expiryToKeep);
         }
 
         if (!isComparable)

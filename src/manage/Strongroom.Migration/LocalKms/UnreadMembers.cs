@@ -19,6 +19,7 @@ internal static class UnreadMembers
     private static IEnumerable<string> InGroup(JsonNode? group, string place) =>
         group is JsonObject lists ? lists.SelectMany(list => InList(list.Value, $"{place}.{list.Key}")) : PlaceIfPresent(group, place);
 
+    // Returns the entries that are not mappings, or the list's own place if it is not a list.
     private static IEnumerable<string> InList(JsonNode? list, string place) =>
         list is JsonArray entries
             ? entries.Index().Where(entry => entry.Item is not JsonObject).Select(entry => $"entry {entry.Index + 1} of {Printable.Text(place)}")
@@ -26,16 +27,17 @@ internal static class UnreadMembers
 
     private static string[] PlaceIfPresent(JsonNode? member, string place) => member is null ? [] : [Printable.Text(place)];
 
-    private static IEnumerable<string> InKey(SeedEntry key) =>
+    private static IEnumerable<string> InKey(SeedEntry key)
+    {
+        var hasInlineMaterial = key.Material == key.Entry;
+        string[] known = ["KeyId", "Metadata", "Material", "NextKeyRotation", .. hasInlineMaterial ? OfMaterial : []];
+        return
         [
-            .. UnknownMembers(
-                key.Entry,
-                $"the key {key}",
-                ["KeyId", "Metadata", "Material", "NextKeyRotation", .. key.Material == key.Entry ? OfMaterial : []]
-            ),
+            .. UnknownMembers(key.Entry, $"the key {key}", known),
             .. UnknownMembers(key.Metadata, $"the Metadata of the key {key}", "KeyId", "KeySpec", "KeyUsage", "Description", "Origin"),
-            .. key.Material == key.Entry ? [] : UnknownMembers(key.Material, $"the Material of the key {key}", OfMaterial),
+            .. hasInlineMaterial ? [] : UnknownMembers(key.Material, $"the Material of the key {key}", OfMaterial),
         ];
+    }
 
     private static IEnumerable<string> UnknownMembers(JsonObject members, string place, params string[] known) =>
         members.Select(member => member.Key).Except(known).Select(name => Printable.Text($"{name} in {place}"));

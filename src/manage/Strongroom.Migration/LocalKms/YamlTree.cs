@@ -29,9 +29,10 @@ internal sealed class YamlTree(IParser parser)
         }
         catch (Exception wrong) when (wrong is YamlException or InvalidOperationException)
         {
-            // The exception has the line where the value before a tab begins. The scanner has stopped at the tab.
+            // For a tab, the exception names the line of the preceding value. Only the scanner knows the tab's line.
             var scannerLine = (int)scanner.CurrentPosition.Line;
-            var hasTab = (text.Split('\n').ElementAtOrDefault(scannerLine - 1) ?? "").TakeWhile(char.IsWhiteSpace).Contains('\t');
+            var lineText = text.Split('\n').ElementAtOrDefault(scannerLine - 1) ?? "";
+            var hasTab = lineText.TakeWhile(char.IsWhiteSpace).Contains('\t');
             var place = wrong is YamlException yamlError ? $"line {yamlError.Start.Line}" : "it";
             throw new FormatException(hasTab ? $"line {scannerLine} is indented with a tab, but YAML needs spaces" : $"{place} is not valid YAML", wrong);
         }
@@ -52,13 +53,15 @@ internal sealed class YamlTree(IParser parser)
 
         var node = parser.Consume<NodeEvent>();
         AddToSize((node as Scalar)?.Value, depth, node.Start);
-        return _anchors[node.Anchor] = node switch
+        JsonNode? value = node switch
         {
             Scalar { Value: "" } or Scalar { Style: ScalarStyle.Plain, Value: "~" or "null" or "Null" or "NULL" } => null,
             Scalar scalar => JsonValue.Create(scalar.Value),
             SequenceStart => ReadItems(depth + 1),
             _ => ReadMembers(depth + 1),
         };
+        _anchors[node.Anchor] = value;
+        return value;
     }
 
     private JsonArray ReadItems(int depth)

@@ -78,15 +78,16 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
     private async Task<ulong> RequireSameAsync(ulong existing, byte[]? material)
     {
         var fingerprint = Class == Cko.SecretKey ? Cka.CheckValue : Cka.PublicKeyInfo;
-        var isSame = key.Row?.RsaBits is { } bits ? (await ValueAsync(existing, Cka.Modulus)).Length == bits / 8 : await MatchesAsync(existing, Size);
+        var hasSameSize = key.Row?.RsaBits is { } bits ? (await ValueAsync(existing, Cka.Modulus)).Length == bits / 8 : await MatchesAsync(existing, Size);
+        var hasSameMaterial = true;
         if (material is not null)
         {
             var existingValue = await ValueAsync(existing, fingerprint);
             var temporary = await ImportAsync(material, Names(Class));
-            isSame &= Enumerable.SequenceEqual(existingValue, await ValueAsync(temporary, fingerprint));
+            hasSameMaterial = Enumerable.SequenceEqual(existingValue, await ValueAsync(temporary, fingerprint));
         }
 
-        return isSame && await MatchesAsync(existing, Names(Class))
+        return hasSameSize && hasSameMaterial && await MatchesAsync(existing, Names(Class))
             ? existing
             : throw new RefusalException(
                 $"The HSM has the key {key} with another spec, id or material than the seed file.",

@@ -43,13 +43,16 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
     )
     {
         var users = Users ?? [];
-        var pin = defaultPin.Split(':', 2); // the default owner's name and password
-        var step = "the login of admin";
-        var keysByOwner = (Keys ?? []).ToLookup(key => key.Owner ?? pin[0], Names);
-        var everyone = users.Append(new(pin[0], pin[^1])).DistinctBy(user => user.Name, Names).ToArray();
-        if (keysByOwner.FirstOrDefault(keys => !everyone.Any(user => user.Role == CryptoUser && Names.Equals(user.Name, keys.Key))) is { } orphans)
+        var pin = defaultPin.Split(':', 2);
+        var defaultOwner = new User(Name: pin[0], Password: pin[^1]);
+        var step = "the login of admin"; // named in the error if the HSM refuses
+        var keysByOwner = (Keys ?? []).ToLookup(key => key.Owner ?? defaultOwner.Name, Names);
+        var everyone = users.Append(defaultOwner).DistinctBy(user => user.Name, Names).ToArray();
+        var cryptoUsers = everyone.Where(user => user.Role == CryptoUser).Select(user => user.Name);
+        if (keysByOwner.FirstOrDefault(keys => !cryptoUsers.Contains(keys.Key, Names)) is { } orphans)
         {
-            throw new RefusalException($"{path}: the owner of the key {orphans.First()} must be {pin[0]} or a crypto user of the file, not {orphans.Key}.");
+            var rule = $"must be {defaultOwner.Name} or a crypto user of the file";
+            throw new RefusalException($"{path}: the owner of the key {orphans.First()} {rule}, not {orphans.Key}.");
         }
 
         try
@@ -59,7 +62,8 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
             {
                 await using var admin = await connect();
                 await admin.LoginAsync(UserType.So, "admin", adminPassword, cancel);
-                missing = [.. users.ExceptBy((await admin.ListUsersAsync(cancel)).Select(user => user.Name), user => user.Name, Names)];
+                var existingNames = (await admin.ListUsersAsync(cancel)).Select(user => user.Name);
+                missing = [.. users.ExceptBy(existingNames, user => user.Name, Names)];
                 foreach (var user in checkOnly ? [] : missing)
                 {
                     step = $"the user {user}";
@@ -69,7 +73,8 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
 
             // For an existing user, the login also shows that the password and role are those of the file.
             var owners = everyone.Where(user => keysByOwner.Contains(user.Name));
-            var toLogIn = users.Except(missing).Union(owners).Except(checkOnly ? missing : []);
+            var notCreated = checkOnly ? missing : [];
+            var toLogIn = users.Except(missing).Union(owners).Except(notCreated);
             foreach (var user in toLogIn)
             {
                 step = $"the login of the existing user {user}";

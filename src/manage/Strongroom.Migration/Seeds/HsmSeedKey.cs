@@ -67,12 +67,17 @@ internal sealed record HsmSeedKey(
         };
 
     /// <summary>Returns the attributes for the uses of the public key, or of the private or secret key.</summary>
-    public IEnumerable<(ulong Type, bool IsOn)> UsesOf(bool publicKey) =>
-        Uses is null
-            ? (publicKey ? Kind.PublicUses : Kind.Uses).Select(type => (type, true))
-            : PossibleUses
-                .Where(use => SecretLength is not null || (use is "encrypt" or "verify" or "wrap") == publicKey)
-                .Select(use => (UseNames[use], Uses.Contains(use)));
+    public IEnumerable<(ulong Type, bool IsOn)> UsesOf(bool publicKey)
+    {
+        if (Uses is null)
+        {
+            return (publicKey ? Kind.PublicUses : Kind.Uses).Select(type => (type, true));
+        }
+
+        // All possible uses apply to a secret key. A pair divides them between its two keys.
+        bool Applies(string use) => SecretLength is not null || (use is "encrypt" or "verify" or "wrap") == publicKey;
+        return PossibleUses.Where(Applies).Select(use => (UseNames[use], Uses.Contains(use)));
+    }
 
     /// <summary>Returns the bytes of a secret key, or a private key in PKCS#8. Null if the HSM must generate the key.</summary>
     public byte[]? Read()
@@ -120,7 +125,8 @@ internal sealed record HsmSeedKey(
         try
         {
             using var certificate = X509Certificate2.CreateFromPem(Certificate);
-            using var key = FileKey.FromText(PrivateKey ?? throw new FormatException("a \"certificate\" needs its \"private_key\""), Kind.Type);
+            var privateKey = PrivateKey ?? throw new FormatException("a \"certificate\" needs its \"private_key\"");
+            using var key = FileKey.FromText(privateKey, Kind.Type);
             if (!certificate.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(key.PublicKey))
             {
                 throw new FormatException("the certificate belongs to another key");

@@ -19,9 +19,14 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
         var original = _identities.Read().Record;
         SeedKey[] locatedKeys = [.. keys.Select(key => key with { Account = key.Account ?? original.Accounts[0], Region = key.Region ?? region })];
         Check(locatedKeys, original);
-        string[] withoutAdmin = [.. locatedKeys.Select(key => key.Account!).Distinct().Where(account => Admin(original, account) is null)];
+        var accounts = locatedKeys.Select(key => key.Account!).Distinct();
+        string[] withoutAdmin = [.. accounts.Where(account => Admin(original, account) is null)];
+        var needsTemporaryUsers = withoutAdmin is not [];
         var accountsToUndo = WithAccounts(original).Accounts.Except(original.Accounts);
-        ChangeIf(withoutAdmin is not [], all => withoutAdmin.Aggregate(WithoutTemporaryUsers(WithAccounts(all)), WithTemporaryUser));
+
+        // An interrupted run can leave temporary users behind, so remove those first.
+        IdentityRecord Prepared(IdentityRecord all) => WithoutTemporaryUsers(WithAccounts(all));
+        ChangeIf(needsTemporaryUsers, all => withoutAdmin.Aggregate(Prepared(all), WithTemporaryUser));
         try
         {
             await SendAsync(locatedKeys, checkOnly: true);
@@ -31,10 +36,11 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
         }
         finally
         {
-            ChangeIf(withoutAdmin is not [], all => WithoutTemporaryUsers(all) with { Accounts = [.. all.Accounts.Except(accountsToUndo)] });
+            ChangeIf(needsTemporaryUsers, all => WithoutTemporaryUsers(all) with { Accounts = [.. all.Accounts.Except(accountsToUndo)] });
         }
     }
 
+    // Returns the user admin if it has an enabled access key. Only the first account's admin counts.
     private static User? Admin(IdentityRecord all, string account) =>
         account != all.Accounts[0]
             ? null
@@ -99,7 +105,8 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
         {
             try
             {
-                await send(Admin(all, key.Account!) ?? all.Find(key.Account!, TemporaryUser), key.Region!, key.ToRequest(checkOnly));
+                var caller = Admin(all, key.Account!) ?? all.Find(key.Account!, TemporaryUser);
+                await send(caller, key.Region!, key.ToRequest(checkOnly));
             }
             catch (Exception refused) when (refused is AwsException or KmsClientException)
             {

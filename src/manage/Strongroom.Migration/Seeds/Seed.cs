@@ -75,7 +75,8 @@ public sealed class Seed
             await new KmsSeed(_path, _document.Keys ?? [], _document.Roles ?? [], endpoint, send).ApplyAsync(region);
         }
 
-        KmsSeeding.NoteHsmKeys(layout, (_document.Hsm?.Keys ?? []).Where(key => (key.Material ?? key.PrivateKey) is not null).Select(key => key.Label));
+        var keysWithMaterial = (_document.Hsm?.Keys ?? []).Where(key => (key.Material ?? key.PrivateKey) is not null);
+        KmsSeeding.NoteHsmKeys(layout, keysWithMaterial.Select(key => key.Label));
         await SeedHsmAsync(checkOnly: false);
 
         Task SeedHsmAsync(bool checkOnly) =>
@@ -98,10 +99,10 @@ public sealed class Seed
         {
             var files = new EndpointFiles(layout);
             var endpoint = files.Read()!;
-            using var kms = new KmsConnection(
-                new(new(endpoint.Url), region, user.Keys[0].Id, user.Keys[0].Secret, null, endpoint.PlainHttp ? null : files.Authority),
-                retries: Retries
-            );
+            var key = user.Keys[0];
+            var authority = endpoint.PlainHttp ? null : files.Authority;
+            var access = new KmsAccess(new Uri(endpoint.Url), region, key.Id, key.Secret, null, authority);
+            using var kms = new KmsConnection(access, retries: Retries);
             await kms.CallJsonAsync("SeedKey", request, cancel);
         }
     }

@@ -17,7 +17,8 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
     public static SeedDocument Parse(string text)
     {
         var document = Read(text);
-        if (document.Keys is [_, ..] || document is { Hsm: null, Roles: null })
+        var needsKmsKeys = document is { Hsm: null, Roles: null }; // Without them, the file would be empty.
+        if (document.Keys is [_, ..] || needsKmsKeys)
         {
             new SeedFile(document.Keys ?? []).Check();
         }
@@ -53,7 +54,7 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
         }
         catch (JsonException wrong)
         {
-            // The line is that of the JSON into which YAML was converted.
+            // YAML was converted to one line of JSON, so its line number would mislead.
             throw new FormatException(isJson ? wrong.Message : wrong.Message.Replace("line 1: ", "", StringComparison.Ordinal), wrong);
         }
         catch (Exception wrong) when (isJson && wrong is ArgumentException or InvalidOperationException)
@@ -67,17 +68,19 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
     {
         foreach (var key in (section?["keys"] as JsonArray ?? []).OfType<JsonObject>())
         {
-            if ((key.ContainsKey("material") || key.ContainsKey("private_key")) && (key["material"] ?? key["private_key"]) is null)
+            var namesMaterial = key.ContainsKey("material") || key.ContainsKey("private_key");
+            if (namesMaterial && (key["material"] ?? key["private_key"]) is null)
             {
                 throw new FormatException($"key '{key["label"] ?? key["id"]}': its material is empty. To generate the key, remove that member");
             }
         }
     }
 
-    // The defaults allow more than the missing policy would.
+    // An empty policy would be replaced by the default, which can allow more than was meant.
     private static void RefuseEmptyPolicies(JsonObject tree)
     {
-        foreach (var entry in new[] { tree["keys"], tree["roles"] }.OfType<JsonArray>().SelectMany(list => list.OfType<JsonObject>()))
+        var lists = new[] { tree["keys"], tree["roles"] }.OfType<JsonArray>();
+        foreach (var entry in lists.SelectMany(list => list.OfType<JsonObject>()))
         {
             if (entry.FirstOrDefault(member => member is { Key: "policy" or "trust", Value: null }).Key is { } empty)
             {

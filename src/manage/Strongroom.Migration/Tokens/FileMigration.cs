@@ -36,13 +36,12 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         {
             var publicKey = FileKey.PublicKeyOf(certificate, contents.Keys);
             var key = keys[Convert.ToHexString(publicKey)].FirstOrDefault();
-            var isMoved = _movedKeys.TryGetValue(Convert.ToHexString(publicKey), out var names);
-            var (label, id) = isMoved
-                ? names
-                : await FindNamesAsync(publicKey)
-                    ?? (options.Prefix + (key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false)), KeyImporter.IdOf(publicKey));
+            var isKeyMoved = _movedKeys.TryGetValue(Convert.ToHexString(publicKey), out var namesOfMovedKey);
+            string OwnLabel() => key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false);
+            var knownNames = isKeyMoved ? namesOfMovedKey : await FindNamesAsync(publicKey);
+            var (label, id) = knownNames ?? (options.Prefix + OwnLabel(), KeyImporter.IdOf(publicKey));
             var result =
-                key is null || isMoved
+                key is null || isKeyMoved
                     ? await TryAsync(() => Task.FromResult(Move(label, id, certificate)))
                     : MoveResult.Stays("its private key was not moved");
             report.Add("certificate", label, result);
@@ -89,12 +88,13 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
             UsesOf(key).Allow(Token).Set(Label, label).Set(Id, id)
         );
         var existing = await importer.FindAsync(wanted);
-        if (existing is null && (!_usedLabels.Add(label) || token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Label, label)) is not []))
+        if (existing is null && !TryReserveLabel(label))
         {
             return MoveResult.Failed("another private key has this label; migrate this file separately, with --label or --label-prefix");
         }
 
-        var inHsm = report.IsDryRun ? existing : (await importer.StoreAsync(wanted, TokenTarget.TemplateOf(new(), PublicHalf.Template(UsesOf(key))))).Key;
+        var publicTemplate = TokenTarget.TemplateOf(new(), PublicHalf.Template(UsesOf(key)));
+        var inHsm = report.IsDryRun ? existing : (await importer.StoreAsync(wanted, publicTemplate)).Key;
         if (inHsm is not { } handle)
         {
             await importer.ProbeAsync(wanted);
@@ -112,20 +112,26 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
 
         var stored = TokenObject.Read(token, handle);
         var hasId = stored.Attributes[Id] is not [] || report.IsDryRun || TryGiveId(stored, id);
-        _movedKeys[publicKeyHex] = (LabelOf(handle), stored.Attributes[Id] is [_, ..] storedId ? storedId : id);
+        var finalId = stored.Attributes[Id] is [_, ..] storedId ? storedId : id;
+        _movedKeys[publicKeyHex] = (LabelOf(handle), finalId);
         var missingUses = (stored with { Attributes = UsesOf(key) }).UsesMissingIn(stored).ToArray();
         string[] details =
         [
             $"verified by {(canSign ? "a signature" : "its public key")}{DescribeOtherLabel(handle, label)}",
             .. missingUses.Select(use => $"it does not permit {use}"),
             .. clearKey.Notes,
-            $"{(hasId ? "" : "the HSM refuses to give it the ")}id {Convert.ToHexStringLower(_movedKeys[publicKeyHex].Id)}",
+            $"{(hasId ? "" : "the HSM refuses to give it the ")}id {Convert.ToHexStringLower(finalId)}",
         ];
-        return new(
-            existing is null ? MoveOutcome.Moved : MoveOutcome.Present,
-            string.Join("; ", details),
-            NeedsOriginal: !hasId || missingUses.Any(use => (key.Type, use) != (Ckk.Ec, Derive))
-        );
+        var lacksNeededUse = missingUses.Any(use => (key.Type, use) != (Ckk.Ec, Derive));
+        var outcome = existing is null ? MoveOutcome.Moved : MoveOutcome.Present;
+        return new(outcome, string.Join("; ", details), NeedsOriginal: !hasId || lacksNeededUse);
+    }
+
+    // Returns false if an earlier key of this run, or a private key in the HSM, has the label.
+    private bool TryReserveLabel(string label)
+    {
+        var withLabel = ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Label, label);
+        return _usedLabels.Add(label) && token.Find(withLabel) is [];
     }
 
     // Returns the label and the id of a private key that an earlier command has stored.

@@ -9,7 +9,7 @@ internal sealed class KeyPairs
     // Tokens put different headers before a modulus or a point, so only the last bytes are compared.
     private const int ComparedLength = 28;
 
-    // Each key is listed with its public value, and also with null.
+    // Each key is listed under its id and its label: once with its public value, and once with null for "any value".
     private readonly Dictionary<(Ck.Attribute, string, string?), List<PrivateKey>> _byName = [];
 
     /// <param name="copy">The key's copy, or null. Strongroom's private EC keys show their public point. Those of other tokens usually don't.</param>
@@ -40,8 +40,8 @@ internal sealed class KeyPairs
             return null;
         }
 
-        // Prefer keys with the same public value, then with an unknown one, then with the same label.
-        // If a doubt remains, the object stays.
+        // Prefer a key with the same public value, then one whose value is unknown, then one with the same label.
+        // Among equally likely keys, prefer one with an obstacle, so that the object stays.
         var publicValue = item.Class == Ck.Class.Certificate ? PublicValueOf(item[Value]) : PublicValueOf(item);
         var candidates = _byName.GetValueOrDefault((name, nameHex, publicValue), keys);
         var likeliest = candidates.MaxBy(key => (key.PublicValue is null, key.Attributes[Label].SequenceEqual(item[Label]), key.Obstacle is not null));

@@ -11,7 +11,8 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
     /// <summary>Returns whether the objects are the same, and by which test. Null if the keys allow no test.</summary>
     public (bool IsSame, string By)? Run()
     {
-        if (!original.IsSecret || !AreEqual(KeyType) || IsKnownToDiffer(Modulus))
+        var attributesDecide = !original.IsSecret || !AreEqual(KeyType) || IsKnownToDiffer(Modulus);
+        if (attributesDecide)
         {
             return (AreEqual(KeyType) && AreEqual(Value) && AreEqual(Modulus) && AreEqual(EcPoint), "its value");
         }

@@ -11,8 +11,9 @@ namespace Strongroom.Migration.Tokens;
 /// <param name="Results">A copy has at least one of them.</param>
 internal sealed record ObjectSample(string Method, string[] Results)
 {
+    public const string NoMethod = "";
     private const string Point = "point";
-    private static readonly ObjectSample None = new("", []);
+    private static readonly ObjectSample None = new(NoMethod, []);
 
     public static ObjectSample Of(TokenObject item, byte[] challenge)
     {

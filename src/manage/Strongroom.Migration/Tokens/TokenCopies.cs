@@ -67,24 +67,31 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
     {
         var namesakes = objects.NamedLike(item);
         var itemSample = namesakes.Count < 2 ? null : ObjectSample.Of(item, _challenge);
-        if (itemSample is null or { Method: "" })
+        if (itemSample is null or { Method: ObjectSample.NoMethod })
         {
             return Namesakes(item);
         }
 
         if (!_indexes.TryGetValue(namesakes, out var index))
         {
-            var samples =
-                from other in namesakes
-                let sample = ObjectSample.Of(other, _challenge)
-                from result in sample.Results.DefaultIfEmpty()
-                select (sample.Method, result, other);
-            index = samples.GroupBy(row => row.Method).ToDictionary(rows => rows.Key, rows => rows.ToLookup(row => (string?)row.result, row => row.other));
+            index = IndexBySample(namesakes);
             _indexes[namesakes] = index;
         }
 
+        // Samples of different methods can't be compared, so those objects remain candidates.
         var withSameResult = itemSample.Results.SelectMany(result => index.GetValueOrDefault(itemSample.Method)?[result] ?? []);
         var withOtherMethod = index.Where(group => group.Key != itemSample.Method).SelectMany(group => group.Value).SelectMany(rows => rows);
         return withSameResult.Concat(withOtherMethod).Distinct().Where(other => !_claimed.Contains(other.Handle));
+    }
+
+    private Dictionary<string, ILookup<string?, TokenObject>> IndexBySample(List<TokenObject> namesakes)
+    {
+        var samples =
+            from other in namesakes
+            let sample = ObjectSample.Of(other, _challenge)
+            from result in sample.Results.DefaultIfEmpty()
+            select (sample.Method, result, other);
+        var byMethod = samples.GroupBy(row => row.Method);
+        return byMethod.ToDictionary(rows => rows.Key, rows => rows.ToLookup(it => (string?)it.result, it => it.other));
     }
 }

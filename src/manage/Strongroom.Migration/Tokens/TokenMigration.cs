@@ -23,10 +23,11 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         var obstacles = report.Track(objects, "Finding earlier copies").ToDictionary(item => item.Handle, item => Try(() => Compare(item)));
 
         // Secret and private keys come first, because public keys and certificates follow their private key.
-        foreach (var item in report.Track(objects.OrderByDescending(item => item.Attributes.Class).ThenBy(item => item.Name, StringComparer.Ordinal)))
+        var byClass = objects.OrderByDescending(item => item.Attributes.Class);
+        foreach (var item in report.Track(byClass.ThenBy(item => item.Name, StringComparer.Ordinal)))
         {
             var hasUniqueName = item.Name.Length > 0 && namesakes[(item.Attributes.Class, item.Name)].Count() == 1;
-            TokenObject? copy = null;
+            TokenObject? copy = null; // set by Move
             var result = obstacles[item.Handle] ?? Try(() => Move(item, hasUniqueName, out copy))!.Value;
             report.Add(item.Kind, item.Name, result);
             if (item.Attributes.Class == Ck.Class.PrivateKey)

@@ -83,7 +83,8 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
 
     private async Task MoveAsync(string name)
     {
-        var key = await vault.CallAsync(HttpMethod.Get, $"keys/{Uri.EscapeDataString(name)}");
+        var inUrl = Uri.EscapeDataString(name);
+        var key = await vault.CallAsync(HttpMethod.Get, $"keys/{inUrl}");
         var type = $"{key["type"]}";
         int Number(string member) => int.TryParse($"{key[member]}", out var number) ? number : 0;
         if (ObstacleOf(key, Number("latest_version")) is { } obstacle)
@@ -98,10 +99,9 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             var template = TemplateOf(type)!.Set(Label, label).Set(Id, label);
             try
             {
-                var result =
-                    version < Number("min_decryption_version")
-                        ? DescribeArchived(template)
-                        : await MoveAsync(Uri.EscapeDataString(name), version, template, isRetired: version < Number("min_encryption_version"));
+                var isArchived = version < Number("min_decryption_version");
+                var isRetired = version < Number("min_encryption_version");
+                var result = isArchived ? DescribeArchived(template) : await MoveAsync(inUrl, version, template, isRetired);
                 report.Add($"{type} key", label, result);
             }
             catch (Exception refused) when (refused is Pkcs11Exception { IsTokenLost: false } or RefusalException { InnerException: null } or FormatException)
@@ -167,8 +167,8 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         return new(outcome, $"verified by {verification}{limit}", NeedsOriginal: !canWrite && !isRetired);
     }
 
-    // Whether the HSM's key equals Vault's, if it may not encrypt or sign. Vault can't check such a key,
-    // so it checks a temporary copy, and the HSM compares the two.
+    // Compares a key that may not encrypt or sign with Vault's key. Vault can check only a key that does,
+    // so this imports a temporary copy that may. Vault checks that copy, and the HSM compares it with the key.
     private async Task<bool> IsSameAsync(string name, int version, ObjectAttributes template, ulong key)
     {
         var probe = await ImportAsync(name, version, template.Set(Token, false).Allow(WritingUseOf(template)));

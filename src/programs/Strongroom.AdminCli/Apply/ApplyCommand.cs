@@ -29,8 +29,8 @@ internal static class ApplyCommand
         var layout = parsed.Layout();
         var file = Path.GetFullPath(parsed.GetValue(Description)!);
         using var approvals = new CommandApprovals(parsed);
-        var credentials = new List<WireAdminWord>(); // IsAgreed fills it before the plan's steps run
-        var hasRunStep = false;
+        var credentials = new List<WireAdminWord>(); // ConfirmAndAskAdmins fills it before the plan's steps run
+        var hasRunStep = false; // set by ReportStep
         try
         {
             var wanted = WantedDeployment.Read(file);
@@ -41,7 +41,7 @@ internal static class ApplyCommand
             var plan = new AgreedPlan(
                 async () => await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel),
                 () => planner.ReadAsync(wanted, cancel),
-                IsAgreed
+                ConfirmAndAskAdmins
             );
             var isApplied = false;
             await approvals.RunWithRequestsAsync(async () => isApplied = await plan.RunAsync(ReportStep, cancel), cancel);
@@ -68,7 +68,7 @@ internal static class ApplyCommand
             Screen.Done(step.Text);
         }
 
-        bool IsAgreed(IReadOnlyList<PlannedStep> plan)
+        bool ConfirmAndAskAdmins(IReadOnlyList<PlannedStep> plan)
         {
             Screen.Heading($"To do in {layout.Root}:");
             foreach (var step in plan)

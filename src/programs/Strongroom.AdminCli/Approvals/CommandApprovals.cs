@@ -135,6 +135,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
             return procedure(true);
         }
 
+        // With passwords or a token file, this command approves the requests itself, so the procedure must not wait.
         if (TokenPath is not { } file)
         {
             return RepeatAsync(() => procedure(false), ApproveByPasswordsAsync, cancel);
@@ -219,6 +220,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionRejected && TokenPath is null && approvalsNeeded > 1)
         {
+            // The quorum is missing. Other admins approve later, or now while this waits, or by their passwords.
             if (Names.Length == 1 && !waits)
             {
                 throw await Approver.LeaveRequestAsync(approvalsNeeded, login.Service, change, cancel);

@@ -80,6 +80,8 @@ internal static class QuorumCommands
             await approvals.RunRequestedAsync(() => admin.SetQuorumValueAsync(service, value, cancel), cancel);
         }
 
-        Screen.Done($"{(named is null ? "all changes" : $"changes of the service {named}")} need {(value == 1 ? "no" : $"{value}")} approvals");
+        var changes = named is null ? "all changes" : $"changes of the service {named}";
+        var count = value == 1 ? "no" : $"{value}";
+        Screen.Done($"{changes} need {count} approvals");
     }
 }

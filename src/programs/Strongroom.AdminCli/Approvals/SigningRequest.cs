@@ -116,9 +116,9 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
 
         // Crypto users approve what is done with a key. Admins approve everything else.
         var role = RoleName.Of(request is null or { Key: 0 } ? Wire.Role.Admin : Wire.Role.CryptoUser);
-        var otherSignatures = (file["signatures"] as JsonArray ?? []).Where(entry =>
-            !string.Equals((string?)entry?["username"], user, StringComparison.OrdinalIgnoreCase) || (string?)entry?["role"] != role
-        );
+        bool IsUser(string? name) => string.Equals(name, user, StringComparison.OrdinalIgnoreCase);
+        bool IsOfThisUser(JsonNode? entry) => IsUser((string?)entry?["username"]) && (string?)entry?["role"] == role;
+        var otherSignatures = (file["signatures"] as JsonArray ?? []).Where(entry => !IsOfThisUser(entry));
         file["signatures"] = new JsonArray([
             .. otherSignatures.Select(entry => entry?.DeepClone()),
             new JsonObject

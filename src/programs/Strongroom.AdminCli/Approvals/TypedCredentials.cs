@@ -36,7 +36,7 @@ internal sealed class TypedCredentials(ParseResult parsed, Func<string, byte[]?>
         var name = AdminCredentialsInput.NamesOf(parsed)[0];
         AdminCredentialsInput.Wipe(_credentials);
         _credentials.Clear();
-        byte[][]? loginPasswordForms = null;
+        byte[][]? loginPasswordForms = null; // set by the first call of ReadPassword
         AdminCredentialsInput.Read(parsed, _credentials, ReadPassword);
         await new AdminPasswordCheck(parsed.Layout(), Screen.Progress).BeforeChangeAsync(cluster, [.. _credentials.Skip(1)], cancel);
         var clusters = new ClusterControl(parsed.Layout());

@@ -40,15 +40,17 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     public async Task<int> RunAsync(string keyFile, CancellationToken cancel)
     {
         var bundleBesideKey = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(keyFile))!, Bundle.OfAdmins);
-        var isDone = false;
         var file = parsed.GetValue(BundleFile) ?? (File.Exists(bundleBesideKey) ? bundleBesideKey : null);
         if (file is not null)
         {
             var bundle = Bundle.Read(file);
             var connection = BundleOptions.ReadConnection(parsed);
             var updated = BundleOptions.ReadNewer(parsed) is { } newer ? bundle.UpdateFrom(newer) : bundle;
-            var currentBundle = await connection.UseAsync(updated, async client => isDone = await AskAsync(client, bundle.Cluster, cancel), cancel);
-            BundleOptions.Update(parsed, file, bundle, _approved.Aggregate(currentBundle, RequestApproval.WithMachineOf));
+            var isDone = false;
+            async Task AskInClusterAsync(HsmClient client) => isDone = await AskAsync(client, bundle.Cluster, cancel);
+            var currentBundle = await connection.UseAsync(updated, AskInClusterAsync, cancel);
+            var withApprovedMachines = _approved.Aggregate(currentBundle, RequestApproval.WithMachineOf);
+            BundleOptions.Update(parsed, file, bundle, withApprovedMachines);
             return isDone ? 0 : 1;
         }
 
@@ -169,11 +171,12 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     }
 
     /// <summary>Returns the lines that admins read before they approve a request.</summary>
-    public static List<string> Describe(WirePendingRequest request, string cluster) =>
-        [
-            $"Request {request.Number} in {cluster}, code {OperationTexts.Code(request.Acts)}{(request.Approvers is "" ? "" : $", approved by {Printable.Text(request.Approvers)}")}:",
-            .. request.Acts.Split('\n').Select(operation => $"  {ApprovalText.OfOperation(operation)}"),
-        ];
+    public static List<string> Describe(WirePendingRequest request, string cluster)
+    {
+        var approvedBy = request.Approvers is "" ? "" : $", approved by {Printable.Text(request.Approvers)}";
+        var heading = $"Request {request.Number} in {cluster}, code {OperationTexts.Code(request.Acts)}{approvedBy}:";
+        return [heading, .. request.Acts.Split('\n').Select(operation => $"  {ApprovalText.OfOperation(operation)}")];
+    }
 
     private static void Show(WirePendingRequest request, string cluster) => Describe(request, cluster).ForEach(Screen.Line);
 
@@ -186,7 +189,8 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         Screen.Done($"{admin} has approved request {request.Number}{note}");
         if (PendingRequests.WaitOf(updatedRequest) is { } text)
         {
-            Screen.Line($"The {text}.{(updatedRequest is { Question: not "", Answer: "" } ? HowToCertify(request) : "")}");
+            var lacksCertificates = updatedRequest is { Question: not "", Answer: "" };
+            Screen.Line($"The {text}.{(lacksCertificates ? HowToCertify(request) : "")}");
         }
     }
 

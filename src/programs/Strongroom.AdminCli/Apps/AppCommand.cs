@@ -80,7 +80,8 @@ internal static partial class AppCommand
         var layout = parsed.Layout();
         var name = parsed.GetValue(AppOptions.Name)!;
         var file = OutputFile.Check(Path.GetFullPath(parsed.GetValue(Out)!));
-        if (overlap is null)
+        var isNew = overlap is null;
+        if (isNew)
         {
             RequireName(name);
         }
@@ -88,7 +89,7 @@ internal static partial class AppCommand
         var cluster = parsed.FindCluster();
         var hasPassword = !parsed.GetValue(KmsOnly) && !name.Contains('-', StringComparison.Ordinal);
         var applications = new ApplicationList(layout, cluster);
-        if (overlap is not null)
+        if (!isNew)
         {
             var application = await applications.RequireAsync(name, cancel);
             name = application.Name;
@@ -119,13 +120,13 @@ internal static partial class AppCommand
             Screen.Line($"{name} can use only the KMS: it has no crypto-user for PKCS#11.");
         }
 
-        if (overlap is null && await new AppDescription(layout).NameKeysAsync(new(layout, cluster), name, cancel) is { } keys)
+        if (isNew && await new AppDescription(layout).NameKeysAsync(new(layout, cluster), name, cancel) is { } keys)
         {
             Screen.Warning($"{name} can use KMS keys that exist already: {keys}.");
         }
 
         var oldEnvironmentFile = new Applications(layout).EnvironmentOf(name);
-        if (overlap is not null && File.Exists(oldEnvironmentFile))
+        if (!isNew && File.Exists(oldEnvironmentFile))
         {
             Screen.Warning($"{oldEnvironmentFile} and {name}.bundle beside it have the former credentials. Programs that use them need the new file too.");
         }

@@ -53,11 +53,12 @@ internal static class ConnectCommand
             Screen.Note(added);
         }
 
-        if (bundle.Application is null) // only the bundle of a KMS-only application has this name
+        if (bundle.Application is null) // not a KMS-only application
         {
-            Screen.Done($"{bundle.Cluster} answers{(bundle.Pin is null ? "" : $", and accepts {bundle.User}")}. Its HSMs: {string.Join(", ", bundle.Hsms)}");
+            var acceptsUser = bundle.Pin is null ? "" : $", and accepts {bundle.User}";
+            Screen.Done($"{bundle.Cluster} answers{acceptsUser}. Its HSMs: {string.Join(", ", bundle.Hsms)}");
         }
-        else if (endpointFailure is not null)
+        else if (endpointFailure is not null) // A KMS-only application can do nothing without the endpoint.
         {
             throw new RefusalException(
                 $"{layout.EnvironmentFile} is written, but a call to {bundle.Endpoint} has failed: {endpointFailure.TrimEnd('.')}.",

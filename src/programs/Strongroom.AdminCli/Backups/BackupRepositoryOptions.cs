@@ -55,18 +55,23 @@ internal static class BackupRepositoryOptions
             .WithS3Options(parsed.GetValue(Authorities), parsed.GetValue(Encryption), parsed.GetValue(KmsKey));
 
     /// <summary>Returns --repository and its options for a command that continues this one, possibly in another folder.</summary>
-    public static IEnumerable<string> Again(ParseResult parsed) =>
-        Find(parsed) is not { } store
-            ? []
-            :
-            [
-                StoredName,
-                store.Store,
-                .. OptionWords.Of(Endpoint, store.S3Endpoint),
-                .. OptionWords.Of(SignedFor, store.Bucket is null ? null : store.S3Region),
-                .. OptionWords.Of(Credentials, store.Credentials),
-                .. OptionWords.OfPath(parsed, Authorities),
-            ];
+    public static IEnumerable<string> Again(ParseResult parsed)
+    {
+        if (Find(parsed) is not { } repository)
+        {
+            return [];
+        }
+
+        return
+        [
+            StoredName,
+            repository.Store,
+            .. OptionWords.Of(Endpoint, repository.S3Endpoint),
+            .. OptionWords.Of(SignedFor, repository.Bucket is null ? null : repository.S3Region),
+            .. OptionWords.Of(Credentials, repository.Credentials),
+            .. OptionWords.OfPath(parsed, Authorities),
+        ];
+    }
 
     /// <summary>Returns the repository that --repository names. Null if that option is not given.</summary>
     /// <param name="dependent">Further options that are refused without --repository, as those for S3 are.</param>

@@ -114,7 +114,8 @@ internal static class RestoreCommand
         var layout = parsed.Layout();
         var repository = BackupRepositoryOptions.Find(parsed, Key, Cluster, DryRun);
         var backupName = parsed.GetValue(Backup);
-        if (repository is null && backupName is null)
+        var onlyReplacesEndpoint = repository is null && backupName is null;
+        if (onlyReplacesEndpoint)
         {
             RequireOnlyEndpointOptions(parsed);
             var missingParts = await new WaitingKms(layout, Screen.Progress, TimeProvider.System, options).ReplaceEndpointAsync(cancel);
@@ -136,7 +137,7 @@ internal static class RestoreCommand
             CryptographicOperations.ZeroMemory(RootsOption.ReadPassphrase(parsed, RootsOption.Find(parsed)));
         }
 
-        // This is asked for only once, even if several backups are tried.
+        // RestoreAsync asks for the identity CAs' passphrase only once, even if several backups are tried.
         byte[]? passphrase = null;
         try
         {

@@ -99,7 +99,8 @@ internal static class RootsOption
             return ofCluster;
         }
 
-        return new CeremonyRoots(layout.Ceremony).Exist ? null : ofCluster ?? FirstFolderOf(hsms);
+        var hasDefaultFolder = new CeremonyRoots(layout.Ceremony).Exist;
+        return hasDefaultFolder ? null : ofCluster ?? FirstFolderOf(hsms);
 
         static string? FirstFolderOf(IEnumerable<HsmRecord> records) => records.Select(hsm => hsm.Ceremony).FirstOrDefault(folder => folder is not null);
     }

@@ -55,6 +55,7 @@ internal static class RootOfTrustOptions
     }
 
     /// <summary>Returns the details that were given, as arguments of strongroom-hsm.</summary>
+    /// <remarks>An empty --share-set is dropped. An empty --external-key-env is passed on as it is.</remarks>
     public static string[] Given(ParseResult parsed) =>
         [
             .. parsed.GetValue(ShareSet) is "" ? [] : OptionWords.OfPath(parsed, ShareSet),

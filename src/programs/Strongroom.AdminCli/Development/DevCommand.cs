@@ -122,9 +122,10 @@ internal static class DevCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var words = parsed.GetValue(Words) ?? [];
-        var wordsAfterDashes = parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Count() - 1;
-        var hasStrayWords = words.Length > Math.Max(0, wordsAfterDashes); // The count is -1 if there is no --.
-        if (wordsAfterDashes == 0 || hasStrayWords)
+        var fromDashes = parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).ToArray();
+        var endsWithDashes = fromDashes.Length == 1;
+        var hasWordsBeforeDashes = words.Length > fromDashes.Skip(1).Count();
+        if (endsWithDashes || hasWordsBeforeDashes)
         {
             throw new RefusalException(
                 words is [var unknown, ..] ? $"unknown option or word {unknown}" : "no command follows --",
@@ -162,7 +163,7 @@ internal static class DevCommand
 
         using CancellationTokenSource stopCommand = new();
         using CancellationTokenSource stopServers = new();
-        Task<int>? command = null;
+        Task<int>? command = null; // The user's command. OnReady starts it.
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal);
@@ -197,8 +198,11 @@ internal static class DevCommand
             (words.Length > 0 ? Console.Error : Console.Out).WriteLine(
                 $"Ready. Strongroom serves http://{local} in DEVELOPMENT MODE{exposure} (account {settings.Account}, {settings.Region}). Variables: {folder.Layout.EnvironmentFile}"
             );
-            command = words.Length > 0 ? UserCommand.RunAsync(folder.Layout, words, stopCommand.Token) : null;
-            _ = command?.ContinueWith(_ => stopServers.Cancel(), TaskScheduler.Default);
+            if (words.Length > 0)
+            {
+                command = UserCommand.RunAsync(folder.Layout, words, stopCommand.Token);
+                _ = command.ContinueWith(_ => stopServers.Cancel(), TaskScheduler.Default);
+            }
         }
 
         // A terminal sends Ctrl-C to the command too. The servers continue until the command has cleaned up.
@@ -206,9 +210,13 @@ internal static class DevCommand
         {
             context.Cancel = true;
             wasInterrupted |= context.Signal == PosixSignal.SIGINT;
-            if (command is null || context.Signal != PosixSignal.SIGINT || !TerminalSession.IsInForeground)
+            if (command is null)
             {
-                (command is null ? stopServers : stopCommand).Cancel();
+                stopServers.Cancel();
+            }
+            else if (context.Signal != PosixSignal.SIGINT || !TerminalSession.IsInForeground)
+            {
+                stopCommand.Cancel();
             }
         }
     }

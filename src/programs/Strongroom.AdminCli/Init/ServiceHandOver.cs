@@ -120,11 +120,9 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         var serverNames = ListWantedServers();
         for (var poll = new PollTimer(ServesWithin); !poll.IsOver; await poll.PauseAsync(cancel))
         {
-            if (
-                await AreRunningAsync(layout.SupervisorSocket, ["servers"])
-                && await AreRunningAsync(layout.ServersSocket, serverNames)
-                && await HasStoreAsync(cancel)
-            )
+            var isProcessRunning = await AreRunningAsync(layout.SupervisorSocket, ["servers"]);
+            var areServersRunning = isProcessRunning && await AreRunningAsync(layout.ServersSocket, serverNames);
+            if (areServersRunning && await HasStoreAsync(cancel))
             {
                 return;
             }

@@ -29,7 +29,8 @@ internal static class RenewCertificatesCommand
         var run = JobCommands.Begin(parsed);
         var job = new CertificateJob(run, withCluster: !parsed.GetValue(KeepCluster));
         using var approvals = new CommandApprovals(parsed);
-        if (run.HasQuorum && !approvals.AreChosen && (RootsOption.Again(parsed).Any() || RootsOption.FindCustomerCa(parsed) is not null))
+        var isApprovedElsewhere = run.HasQuorum && !approvals.AreChosen;
+        if (isApprovedElsewhere && (RootsOption.Again(parsed).Any() || RootsOption.FindCustomerCa(parsed) is not null))
         {
             throw new RefusalException(
                 "The CAs are not needed on this machine.",

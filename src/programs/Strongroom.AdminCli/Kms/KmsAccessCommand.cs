@@ -35,13 +35,12 @@ internal static class KmsAccessCommand
             from section in (string[])["Access", "OtherAccounts"]
             from entry in report[section]!.AsArray().OfType<JsonObject>()
             let isDenial = entry.Text("Through") == Denied
+            let conditions = entry.OptionalText("Conditions") ?? ""
             select new Cell[]
             {
                 entry.Text("Principal"),
                 entry.Text("Through"),
-                section == "Access"
-                    ? entry.OptionalText("Conditions") ?? ""
-                    : $"at most, as denials and the other account's policies allow {entry.OptionalText("Conditions")}".TrimEnd(),
+                section == "Access" ? conditions : $"at most, as denials and the other account's policies allow {conditions}".TrimEnd(),
                 Cell.List(isDenial ? [] : entry.Texts("Actions")),
                 Cell.List(isDenial ? entry.Texts("Actions") : []),
             };

@@ -149,6 +149,7 @@ internal static class VolumeCommand
             throw new RefusalException($"'{size}' is not a size. Write a whole number followed by K, M, G or T, e.g. 10G.");
         }
 
-        return number << (10 * (unitIndex + 1));
+        var unitBytes = 1024L << (10 * unitIndex);
+        return number * unitBytes;
     }
 }

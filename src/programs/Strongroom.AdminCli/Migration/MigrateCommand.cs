@@ -67,7 +67,8 @@ internal static class MigrateCommand
             .Lines.CountBy(line => line.Result.Outcome)
             .OrderBy(count => count.Key)
             .Select(count => $"{WordOf(count.Key, report.IsDryRun)}: {count.Value}");
-        Screen.Note($"{string.Join(", ", counts.Prepend($"objects: {report.Lines.Count}"))}{(report.IsDryRun ? ". Nothing was changed." : "")}");
+        var summary = string.Join(", ", counts.Prepend($"objects: {report.Lines.Count}"));
+        Screen.Note(report.IsDryRun ? $"{summary}. Nothing was changed." : summary);
         var unfinished = report.Lines.Count(line => !line.Result.IsDone);
         if (!isComplete)
         {

@@ -30,11 +30,9 @@ internal static class Tool
         string? program = null
     )
     {
-        string[] words =
-        [
-            .. program is null ? Array.Empty<string>() : [program],
-            .. command.Split(' ').Select(word => word.StartsWith("\"$", StringComparison.Ordinal) ? environment[word[2..^1]] : word),
-        ];
+        static bool IsVariable(string word) => word.StartsWith("\"$", StringComparison.Ordinal);
+        var expanded = command.Split(' ').Select(word => IsVariable(word) ? environment[word[2..^1]] : word);
+        string[] words = program is null ? [.. expanded] : [program, .. expanded];
         var start = StartInfo(folder, words, environment);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(Within);

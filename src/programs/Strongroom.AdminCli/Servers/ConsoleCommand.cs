@@ -131,6 +131,6 @@ internal static class ConsoleCommand
             await LaunchedProgram.RunAsync(layout, isConsole: true, ServiceHost.ServersFips.Passed, Console.OpenStandardOutput(), stop.Token);
         }
 
-        return stop.IsCancellationRequested ? 0 : 1;
+        return stop.IsCancellationRequested ? 0 : 1; // Ending without a request to stop is a failure.
     }
 }

@@ -78,14 +78,15 @@ internal static class EvidenceCommand
     // The layout is null if a bundle names the cluster, because this computer then need not have the deployment.
     private static async Task<int> WriteAsync(ParseResult parsed, Layout? layout, string cluster, Func<Task<HsmClient>> logIn, CancellationToken cancel)
     {
-        var deploymentRules = layout is null || parsed.GetValue(Rules) is not null ? null : KeyRuleFile.Read(layout);
+        var rulesFile = parsed.GetValue(Rules);
+        var deploymentRules = layout is not null && rulesFile is null ? KeyRuleFile.Read(layout) : null;
         var bundle = parsed.GetValue(BundleFile) is { } named && !BundleOptions.HasOtherAddress(parsed) ? Bundle.Read(named) : null;
         var collector = new EvidenceCollector(layout, cluster, TimeProvider.System)
         {
             Health = layout is null ? null : DeploymentHealth.ReaderOf(layout),
             Since = parsed.GetValue(Since),
             Until = parsed.GetValue(Until),
-            Rules = parsed.GetValue(Rules) is { } file ? KeyRuleFile.Read(file) : deploymentRules,
+            Rules = rulesFile is null ? deploymentRules : KeyRuleFile.Read(rulesFile),
             Endpoint = bundle?.Endpoint is { } url ? (new Uri(url), bundle.EndpointCa) : null,
             Kms = parsed.GetValue(Kms) ? KmsAccess.Read(Environment.GetEnvironmentVariable) : null,
             Exports = parsed.GetValue(Logs) ?? [],
@@ -107,8 +108,9 @@ internal static class EvidenceCommand
         );
         foreach (var gap in report.Gaps)
         {
-            // A machine has written some of these texts.
-            Screen.Warning($"Incomplete: {string.Concat(gap.Select(letter => char.IsControl(letter) ? ' ' : letter))}");
+            // Some of these texts come from the cluster's machines, so they must not control the terminal.
+            var printable = string.Concat(gap.Select(letter => char.IsControl(letter) ? ' ' : letter));
+            Screen.Warning($"Incomplete: {printable}");
         }
 
         var written = $"wrote the evidence of {report.Cluster} from {report.Period} to {folder}";

@@ -56,12 +56,13 @@ internal static class StatusTables
         if (status.Endpoint is { } endpoint)
         {
             var location = endpoint.Url.Length > 0 ? $"{endpoint.Url}, region {endpoint.Region}; " : "";
-            Screen.Line($"AWS endpoint: {location}{(endpoint.IsServing ? "" : NotServing(ChildReport.EndpointName, endpoint.Cause))}".TrimEnd(' ', ';'));
+            var fault = endpoint.IsServing ? "" : NotServing(ChildReport.EndpointName, endpoint.Cause);
+            Screen.Line($"AWS endpoint: {location}{fault}".TrimEnd(' ', ';'));
         }
 
         if (status.Kms is { } kms)
         {
-            // The text of a KMS that serves has the number of keys, and then any advice.
+            // A serving KMS reports "NUMBER OF KEYS; ADVICE". Insert the cluster before the advice.
             var parts = kms.Text.Split("; ", 2);
             parts[0] += $" in the HSMs of {kms.Cluster}";
             var kmsState = kms.IsServing ? string.Join("; ", parts) : NotServing(ChildReport.KmsName, kms.Text);

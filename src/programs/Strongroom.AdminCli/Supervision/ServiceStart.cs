@@ -83,20 +83,9 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
             }
 
             var status = await reader.ReadHsmsAsync(cancel);
-            foreach (var hsm in status.Hsms.Where(hsm => passphraseFile is not null && MayTry(hsm)))
+            if (passphraseFile is not null)
             {
-                var root = RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id));
-                var hasNewRoot = root != _attempts.GetValueOrDefault(hsm.Hsm)?.RootVersion;
-                if (!NeedsAttempt(hsm, hasNewRoot, _results.GetValueOrDefault(hsm.Hsm).ExitCode))
-                {
-                    continue;
-                }
-
-                // The pause grows fourfold with each further attempt at the same HSM process.
-                // Not awaited: an attempt can wait for the TPM or the store, and the other HSMs need their passphrases meanwhile.
-                var pause = _attempts.TryGetValue(hsm.Hsm, out var last) && last.Pid == hsm.Pid ? last.Pause.Next.Next : FirstPause;
-                var unsealed = UnsealAsync(hsm, passphraseFile!, cancel);
-                _attempts[hsm.Hsm] = new Attempt(unsealed, hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm)) { RootVersion = root };
+                StartAttempts(status.Hsms, passphraseFile, cancel);
             }
 
             _faults = status.Hsms.DistinctBy(hsm => hsm.Hsm).ToDictionary(hsm => hsm.Hsm, FaultOf);
@@ -127,6 +116,25 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
             // A wrong passphrase is still wrong after a person has unsealed the HSM.
             var (exitCode, cause) = _results.GetValueOrDefault(hsm.Hsm);
             return IsFault(exitCode, hsm.State) ? cause : null;
+        }
+    }
+
+    // Does not await the attempts: one can wait for the TPM or the store, and the other HSMs must not wait for it.
+    private void StartAttempts(IEnumerable<HsmStatus> hsms, string passphraseFile, CancellationToken cancel)
+    {
+        foreach (var hsm in hsms.Where(MayTry))
+        {
+            var root = RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id));
+            var last = _attempts.GetValueOrDefault(hsm.Hsm);
+            if (!NeedsAttempt(hsm, hasNewRoot: root != last?.RootVersion, _results.GetValueOrDefault(hsm.Hsm).ExitCode))
+            {
+                continue;
+            }
+
+            // The pause grows fourfold with each further attempt at the same HSM process.
+            var pause = last is not null && last.Pid == hsm.Pid ? last.Pause.Next.Next : FirstPause;
+            var unsealed = UnsealAsync(hsm, passphraseFile, cancel);
+            _attempts[hsm.Hsm] = new Attempt(unsealed, hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm)) { RootVersion = root };
         }
     }
 

@@ -142,21 +142,37 @@ internal static class SupervisorCommands
         }
     }
 
+    private static List<(string Name, string Path)> ListLogs(Layout layout, DeploymentRecord deployment)
+    {
+        List<(string Name, string Path)> logs = [.. deployment.Hsms.Select(hsm => (hsm.Hsm, layout.HsmLog(hsm.Id)))];
+        var etcds = OwnEtcd.Of(layout, deployment);
+        logs.AddRange(etcds.SelectMany(etcd => etcd.Members.Select(member => (member.Name, etcd.LogFile(member)))));
+        if (Deployment.Machines.MachineList.Find(layout) is { } machines)
+        {
+            logs.Add((MemberProgram.Name, machines.Files.Log));
+        }
+
+        logs.Add(("servers", layout.ServersLog));
+        if (File.Exists(ConsoleProgram.SettingsFile(layout)))
+        {
+            logs.Add((ConsoleProgram.Name, ConsoleProgram.LogFile(layout)));
+        }
+
+        return logs;
+    }
+
     private static async Task LogsAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
         var wantedName = parsed.GetValue(Hsm);
         var deployment = DeploymentFile.Read(layout);
-        var logs = deployment
-            .Hsms.Select(hsm => (Name: hsm.Hsm, Path: layout.HsmLog(hsm.Id)))
-            .Concat(OwnEtcd.Of(layout, deployment).SelectMany(etcd => etcd.Members.Select(member => (member.Name, Path: etcd.LogFile(member)))))
-            .Concat(Deployment.Machines.MachineList.Find(layout) is { } machines ? [(Name: MemberProgram.Name, Path: machines.Files.Log)] : [])
-            .Append((Name: "servers", Path: layout.ServersLog))
-            .Concat(File.Exists(ConsoleProgram.SettingsFile(layout)) ? [(Name: ConsoleProgram.Name, Path: ConsoleProgram.LogFile(layout))] : [])
-            .Where(log => wantedName is null || log.Name == wantedName)
-            .Concat(wantedName is null ? [(Name: "supervisor", Path: layout.SupervisorLog)] : [])
-            .ToArray();
-        if (logs.Length == 0)
+        var logs = ListLogs(layout, deployment).FindAll(log => wantedName is null || log.Name == wantedName);
+        if (wantedName is null)
+        {
+            logs.Add(("supervisor", layout.SupervisorLog));
+        }
+
+        if (logs is [])
         {
             throw new RefusalException($"There is no HSM {wantedName} in {layout.Root}.");
         }
@@ -205,7 +221,7 @@ internal static class SupervisorCommands
         };
 
         // If a command has started a supervisor, the service or the container's first process ends it and takes over the HSMs.
-        // The loop is for a command that starts one at the same time.
+        // The loop below repeats that if a command has started yet another supervisor meanwhile.
         var control = new SupervisorControl(layout);
         var isService = Environment.ProcessId == 1 || ServiceUnit.Of(Environment.ProcessId) is not null;
         if (isService)

@@ -95,8 +95,9 @@ internal static class UnsealCommand
 
         StatusCommand.Show(after);
 
-        // Each holder may run the command separately, and released scripts expect the exit code 0 then.
-        var stillSealed = after.Hsms.ExceptBy(zeroized.Select(hsm => hsm.Hsm), hsm => hsm.Hsm).Where(hsm => hsm.State == HsmRunState.Sealed).ToArray();
+        // Each share holder may run the command separately. Released scripts expect 0 then, so only --check fails.
+        var intactAfter = after.Hsms.ExceptBy(zeroized.Select(hsm => hsm.Hsm), hsm => hsm.Hsm);
+        var stillSealed = intactAfter.Where(hsm => hsm.State == HsmRunState.Sealed).ToArray();
         foreach (var hsm in stillSealed)
         {
             Screen.Warning($"{hsm.Hsm} is STILL SEALED: {hsm.Cause}");

@@ -82,7 +82,8 @@ internal static class CommandLineOptions
         }
 
         var isInstalled = createsInstalled || System.IO.Directory.Exists(ServiceUnit.Home);
-        return mayBeInstalled && isInstalled && !System.IO.Directory.Exists(DefaultDirectory) ? ServiceUnit.Home : DefaultDirectory;
+        var usesServiceHome = mayBeInstalled && isInstalled && !System.IO.Directory.Exists(DefaultDirectory);
+        return usesServiceHome ? ServiceUnit.Home : DefaultDirectory;
     }
 
     // Quickstart creates a deployment for trying things out, so it never uses the directory of the installed service.

@@ -21,7 +21,7 @@ internal static partial class DeploymentOwner
     /// <summary>If root runs the command for another user's DIR, runs it as that user. Null: run it here.</summary>
     public static async Task<int?> RunAsync(ParseResult parsed, string[] arguments)
     {
-        // Further processes must not take the pipes for their own.
+        // The variable names the pipes to root's process. Remove it, so that child processes don't use them.
         RootCaller.Open(Environment.GetEnvironmentVariable(RootCaller.Variable));
         Environment.SetEnvironmentVariable(RootCaller.Variable, null);
         RootCaller.StartsService = RootCaller.IsWaiting && ServiceHandOver.Follows;

@@ -24,24 +24,27 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
         var command = Find(root, chosenRow.Present)!;
 
         // `backup` was a command, and is now a group. `iam key` was a group, and now has another name.
-        var named = Find(root, path);
-        if (named != command)
+        var presentNamesake = Find(root, path);
+        if (presentNamesake != command)
         {
             var firstWord = typed.Find(item => !item.Name.StartsWith('-'));
-            var longer = $"{path} {firstWord?.Name}";
-            if (firstWord is not null && (Find(root, longer) is not null || All.Any(row => row.Earlier == longer)))
+            var subcommandPath = $"{path} {firstWord?.Name}";
+            var isCommand = Find(root, subcommandPath) is not null || All.Any(row => row.Earlier == subcommandPath);
+            if (firstWord is not null && isCommand)
             {
                 var others = typed.Where(item => !ReferenceEquals(item, firstWord));
-                return Rewrite(root, longer, [.. others.SelectMany(item => item.Words)]);
+                return Rewrite(root, subcommandPath, [.. others.SelectMany(item => item.Words)]);
             }
 
             var asksForHelp = typed.Exists(item => item.Name is "--help" or "-h" or "-?");
-            if (named is not null && (asksForHelp || (firstWord is not null && command.Arguments.Count == 0)))
+            var hasUnknownSubcommand = firstWord is not null && command.Arguments.Count == 0;
+            if (presentNamesake is not null && (asksForHelp || hasUnknownSubcommand))
             {
                 return [.. path.Split(' '), .. words];
             }
         }
 
+        // The option that has replaced an earlier argument, as in REGION>--region. Null if there is none.
         var optionOfArgument = changes.FirstOrDefault(change => !change.Key.StartsWith('-')).Value;
         List<string> options = [];
         List<(int Place, string Value)> arguments = [];
@@ -60,7 +63,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
             }
             else if (becameArgument && item.Value is { } value)
             {
-                // drops the arguments of other rows
+                // If the argument belongs to another row's command, there is no place for it, and it is dropped.
                 var places = command.Arguments.Index().Where(argument => argument.Item.Name == name);
                 arguments.AddRange(places.Select(place => (place.Index, value)));
             }

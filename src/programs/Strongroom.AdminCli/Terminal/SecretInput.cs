@@ -94,7 +94,7 @@ internal static class SecretInput
             ?? throw new RefusalException($"The first line of {origin} is longer than {MaxSecretLength} bytes.");
         if (line.Text.IsEmpty)
         {
-            // A name that was mistaken for NAME:PASSWORD must not reach a script's log.
+            // The prompt has the user's name. If NAME:PASSWORD was given as the name, keep the password out of logs.
             var wanted = prompt.Split(':')[0];
             var found = line.IsEndOfInput ? "no line" : "an empty line";
             throw new RefusalException(

@@ -45,7 +45,8 @@ internal static class TypedCommand
             else if (command.Subcommands.Count > 0 && IsDirOption(word))
             {
                 directoryWords.Add(word);
-                if (!word.AsSpan().ContainsAny("=:") && index + 1 < words.Length)
+                var includesValue = word.AsSpan().ContainsAny("=:");
+                if (!includesValue && index + 1 < words.Length)
                 {
                     directoryWords.Add(words[++index]);
                 }
@@ -75,11 +76,12 @@ internal static class TypedCommand
 
         var path = CalledCommand.NameOf(parsed.CommandResult);
         var seeHelp = $"See: {OwnCommand.Of(Join(path, "--help"))}";
+        var unknownWords = command.Subcommands.Count > 0 ? SkipDirectory(unmatched) : unmatched;
         if (HasUselessDirectory(parsed))
         {
             Screen.Error($"{path} takes no --dir", $"Repeat the command without it. {seeHelp}");
         }
-        else if ((command.Subcommands.Count > 0 ? SkipDirectory(unmatched) : unmatched) is [var unknown, ..])
+        else if (unknownWords is [var unknown, ..])
         {
             var isOption = unknown.StartsWith('-');
             var nearest = Spelling.Nearest(unknown, isOption ? Options(parsed.CommandResult) : Commands(command));

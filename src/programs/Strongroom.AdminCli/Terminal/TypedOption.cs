@@ -11,9 +11,12 @@ internal sealed record TypedOption(string Name, string? Value, string[] Words)
     public static List<TypedOption> Split(string[] words, Func<string, bool> takesValue)
     {
         List<TypedOption> typed = [];
-        for (var at = 0; at < words.Length; at += typed[^1].Words.Length)
+        var rest = words;
+        while (rest is not [])
         {
-            typed.Add(ReadFirst(words[at..], takesValue));
+            var first = ReadFirst(rest, takesValue);
+            typed.Add(first);
+            rest = rest[first.Words.Length..];
         }
 
         return typed;

@@ -12,21 +12,8 @@ internal static class CallTable
     {
         if (width is null)
         {
-            return (
-                ["time", "caller", "operation", "key", "result", "request", "alias", "assumed by"],
-                Rows(call =>
-                    [
-                        Time(call, "yyyy-MM-ddTHH:mm:ss.fffZ"),
-                        Printable.Text(call.Caller),
-                        call.Operation,
-                        Key(call),
-                        Result(call),
-                        call.Request,
-                        Alias(call) ?? (call.AssumedBy is "" ? "" : "-"), // An empty cell would shift the next one for awk.
-                        Printable.Text(call.AssumedBy),
-                    ]
-                )
-            );
+            string[] forPipe = ["time", "caller", "operation", "key", "result", "request", "alias", "assumed by"];
+            return (forPipe, Rows(RowForPipe));
         }
 
         string[] headings = ["time (UTC)", "caller", "operation", "key", "result", "request"];
@@ -45,6 +32,18 @@ internal static class CallTable
         return (headings, rows);
 
         Cell[][] Rows(Func<LoggedCall, Cell[]> row) => [.. calls.Select(row)];
+
+        Cell[] RowForPipe(LoggedCall call) =>
+            [
+                Time(call, "yyyy-MM-ddTHH:mm:ss.fffZ"),
+                Printable.Text(call.Caller),
+                call.Operation,
+                Key(call),
+                Result(call),
+                call.Request,
+                Alias(call) ?? (call.AssumedBy is "" ? "" : "-"), // An empty cell would shift the next one for awk.
+                Printable.Text(call.AssumedBy),
+            ];
 
         string? Alias(LoggedCall call) =>
             call.NamedAlias is { } named ? Printable.Text(named) : aliases.FirstOrDefault(alias => alias.KeyId == LoggedCall.NameIn(Key(call)))?.Name;

@@ -140,7 +140,8 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
                 child is OptionResult { Implicit: false, Option.Name: Token } ? [Token, "…"] : CalledCommand.WordsOf(child).Select(ShellWord.Quote)
             );
 
-    // A full disk must not keep anybody from stopping or repairing a deployment. `init` and its like create DIR, so they are logged when they end.
+    // A failure only warns, because a full disk must not keep anybody from stopping or repairing a deployment.
+    // Commands such as `init` create DIR, so they are logged only when they end.
     private void Write()
     {
         try

@@ -48,7 +48,7 @@ internal static class TrailCommand
         filter = CallFilterOptions.WithHistory(filter, logs.Read);
         var newest = logs.ReadNewest(filter.ToSearch(), filter.Takes, parsed.GetValue(Lines), cancel);
 
-        // A full list says nothing about the time before its oldest call.
+        // If --lines has cut the list, gaps before its oldest call don't matter.
         var isFull = newest.Count == parsed.GetValue(Lines);
         var since = isFull && newest.Count > 0 ? DeploymentLogs.TimeOf(newest[0]) : filter.Since;
         var gaps = logs.GapsIn(since, filter.Until).Union(filter.Key?.GapsInHistory(logs) ?? []).ToArray();
@@ -117,7 +117,7 @@ internal static class TrailCommand
 
         void Show(string line)
         {
-            // The alias can move meanwhile. A move on another machine shows in the next call that uses the alias.
+            // Track the alias if it gets another key. A change on another machine shows in the next call that uses it.
             if (filter.Key is not null && LoggedCall.TryParse(line) is { } call)
             {
                 filter = filter with { Key = filter.Key.After(call) };

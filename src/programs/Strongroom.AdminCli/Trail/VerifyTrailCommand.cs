@@ -66,7 +66,8 @@ internal static class VerifyTrailCommand
             }
 
             var folder = Path.GetFullPath(namedFolder);
-            var trust = ReadTrust(parsed) with { Since = since, ExpiredBefore = now - (retention ?? TimeSpan.FromDays(TrailKeeping.DefaultDays)) };
+            var keptFor = retention ?? TimeSpan.FromDays(TrailKeeping.DefaultDays);
+            var trust = ReadTrust(parsed) with { Since = since, ExpiredBefore = now - keptFor };
             var copy = new TrailSource(folder);
             var verdict = TrailVerifier.Run(copy, trust);
             LogGap[] gaps = [.. copy.FindGaps(since, DateTimeOffset.MaxValue, trust.ExpiredBefore)];
@@ -106,7 +107,7 @@ internal static class VerifyTrailCommand
     {
         var broken = logs.Select(log => log.Verdict).FirstOrDefault(verdict => verdict.Break is not null);
 
-        // The signatures decide whether a deletion was allowed. These gaps are calls that the verification could not see.
+        // Only gaps that hide calls from the verification are faults. For deletions, the signatures have decided.
         var unseenCalls = Array.Find(gaps, gap => gap.Cause is GapCause.Unreachable or GapCause.Lost)?.Text;
         var fault = broken?.Break ?? unseenCalls;
         if (parsed.WantsJson())
@@ -128,8 +129,12 @@ internal static class VerifyTrailCommand
             return fault is null ? 0 : 1;
         }
 
-        var gapsNotInError = gaps.Where(gap => gap.Text != unseenCalls || broken is not null);
-        Array.ForEach([.. gapsNotInError], gap => Screen.Warning(gap.Text));
+        // The error below reports the fault, so don't warn of the same gap.
+        foreach (var gap in gaps.Where(gap => broken is not null || gap.Text != unseenCalls))
+        {
+            Screen.Warning(gap.Text);
+        }
+
         if (fault is not null)
         {
             var mayStillExist = broken is null && gaps.Any(gap => gap.Cause == GapCause.Unreachable);

@@ -103,7 +103,8 @@ internal static class UserCommands
         var handedOver = 0L;
         var handOver = new ApprovedChange(ApprovedOperation.DeleteKeyOwner, $"{name} {newOwner}", Role.CryptoUser);
         await approvals.RunInLoginAsync(users.Approvals, handOver, HandOverAsync, cancel);
-        Screen.Done($"deleted the {role} {name}; {newOwner} has got {handedOver} {(handedOver == 1 ? "key or other object" : "keys and other objects")}");
+        var objects = handedOver == 1 ? "key or other object" : "keys and other objects";
+        Screen.Done($"deleted the {role} {name}; {newOwner} has got {handedOver} {objects}");
         await WarnOfOtherCredentialsAsync(parsed, "delete", cancel);
 
         async Task HandOverAsync()
@@ -112,7 +113,7 @@ internal static class UserCommands
             handedOver = await users.DeleteAsync(name, newOwner, cancel);
         }
 
-        // Both users can create keys while the command waits for admins.
+        // Called again before the hand-over, because both users can create keys while the command waits for admins.
         async Task WarnOfConflictAsync()
         {
             if (await users.FindConflictAsync(name, newOwner, cancel) is { } conflict && conflict != shownConflict)

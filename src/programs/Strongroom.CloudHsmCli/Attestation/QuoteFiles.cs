@@ -45,10 +45,11 @@ internal sealed class QuoteFiles(string folder)
         using var key = ReadKey();
         var keySha256 = Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo()));
         var hsm = identity[0].GetNameInfo(X509NameType.SimpleName, forIssuer: false);
+        var certifiesKey = identity[0]
+            .SubjectName.EnumerateRelativeDistinguishedNames()
+            .Any(part => !part.HasMultipleElements && part.GetSingleElementValue() == $"TPM key SHA-256 {keySha256}");
         Require(
-            identity[0]
-                .SubjectName.EnumerateRelativeDistinguishedNames()
-                .Any(part => !part.HasMultipleElements && part.GetSingleElementValue() == $"TPM key SHA-256 {keySha256}"),
+            certifiesKey,
             $"the ceremony has not certified this TPM for {hsm}. If the HSM got its TPM after the ceremony, or the TPM was cleared, replace the HSM with `strongroom hsm create` and `strongroom hsm delete`"
         );
 

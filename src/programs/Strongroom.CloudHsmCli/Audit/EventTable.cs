@@ -32,9 +32,10 @@ internal static class EventTable
     private static JsonObject Shorten(JsonObject row)
     {
         var isWide = !Console.IsOutputRedirected && Console.WindowWidth >= Wide;
+        var dateAndTime = Text("time")[.."yyyy-MM-ddTHH:mm:ss".Length].Replace('T', ' ');
         var shown = new JsonObject
         {
-            ["time (UTC)"] = Text("time")[(isWide ? 0 : "yyyy-".Length).."yyyy-MM-ddTHH:mm:ss".Length].Replace('T', ' '),
+            ["time (UTC)"] = isWide ? dateAndTime : dateAndTime["yyyy-".Length..],
             ["user"] = Text("user"),
             ["operation"] = Text("operation"),
             ["key or user"] = Text("keyLabel", "keyReference", "targetUser"),

@@ -99,13 +99,11 @@ internal static class ExportLogCommand
         }
 
         var hsms = call.Get(ClusterLogs.Hsm) is null ? await HsmHistory.ListFormerAsync((await call.LoggedInAsync()).Client, call.Cancel) : [];
-        hsms.AddRange(
-            logs.All.Select(log =>
-                logs.CauseOf(log) is { } cause
-                    ? new HsmHistory(log.Hsm) { Silence = cause }
-                    : new HsmHistory(log.Hsm) { Segments = archive.Segments.FindAll(copy => copy.Hsm == log.Hsm) }
-            )
-        );
+        HsmHistory HistoryOf(HsmLog log) =>
+            logs.CauseOf(log) is { } cause
+                ? new(log.Hsm) { Silence = cause }
+                : new(log.Hsm) { Segments = archive.Segments.FindAll(copy => copy.Hsm == log.Hsm) };
+        hsms.AddRange(logs.All.Select(HistoryOf));
         await using var reader = new AuditReader(hsms, archive);
         await reader.ReadAsync(new(), firstOf: null, call.Cancel).LongCountAsync(call.Cancel); // Reading finds the gaps.
         return reader.Gaps;

@@ -30,10 +30,10 @@ internal static class FollowEventsCommand
         var started = DateTimeOffset.UtcNow;
         await using var logs = await ClusterLogs.OpenAsync(call);
         await WarnOfGapsAsync(logs, filter, call.Cancel);
-        List<FollowedLog> followed =
-        [
-            .. logs.All.Select(log => logs.CauseOf(log) is { } cause ? new FollowedLog(log, filter.From ?? started, cause) : new FollowedLog(log, filter.From)),
-        ];
+
+        // An HSM that does not answer yet gets a start time, so that its events until it answers are not lost.
+        DateTimeOffset? SinceOf(HsmLog log) => logs.CauseOf(log) is null ? filter.From : filter.From ?? started;
+        List<FollowedLog> followed = [.. logs.All.Select(log => new FollowedLog(log, SinceOf(log), logs.CauseOf(log)))];
         followed.ForEach(log => Report(log, earlierTrouble: null));
         try
         {
@@ -77,10 +77,12 @@ internal static class FollowEventsCommand
             if (Stopwatch.GetElapsedTime(lastSearch) > SearchInterval)
             {
                 lastSearch = Stopwatch.GetTimestamp();
-                followed.AddRange((await logs.FindNewAsync(call.Cancel)).Select(log => new FollowedLog(log, DateTimeOffset.MinValue)));
+                var newLogs = await logs.FindNewAsync(call.Cancel);
+                followed.AddRange(newLogs.Select(log => new FollowedLog(log, since: DateTimeOffset.MinValue)));
             }
 
-            await Task.Delay(followed.TrueForAll(log => log.IsAtEnd || log.Trouble is not null) ? Pause : TimeSpan.Zero, call.Cancel);
+            var hasCaughtUp = followed.TrueForAll(log => log.IsAtEnd || log.Trouble is not null);
+            await Task.Delay(hasCaughtUp ? Pause : TimeSpan.Zero, call.Cancel);
         }
     }
 

@@ -66,7 +66,8 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
             var events = items.Select(item => item.Entry).OfType<AuditEntry>().ToList();
             var newest = events.Count > 0 ? events[^1].Event.Time : UpTo;
             UpTo = IsAtEnd ? _readingSince : newest;
-            foreach (var entry in events.Where(entry => filter.Takes(entry) && !(entry.Event.Time < since)))
+            var wanted = events.Where(entry => filter.Takes(entry) && (since is null || entry.Event.Time >= since));
+            foreach (var entry in wanted)
             {
                 _waiting.Enqueue((entry, round));
             }

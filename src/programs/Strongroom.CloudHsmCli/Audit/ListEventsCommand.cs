@@ -40,7 +40,8 @@ internal static class ListEventsCommand
         }
 
         string? note = null; // JSON has the note as a member. With a table, it goes to standard error.
-        var filter = await FilterOptions.ReadAsync(call, isTable ? null : text => note = text);
+        Action<string> keepNote = text => note = text;
+        var filter = await FilterOptions.ReadAsync(call, takeNote: isTable ? null : keepNote);
         await using var logs = await ClusterLogs.OpenAsync(call);
         var position = new ListPosition(call.Get(StartingToken), [.. logs.All.Select(log => log.Hsm)]);
         await using var reader = await logs.OpenReaderAsync();

@@ -27,13 +27,12 @@ internal sealed class ListPosition
             {
                 [var only] when hsms.Count == 1 => (hsms[0], only),
                 [var id, var sequence] => (id, sequence),
-                _ => ("", ""),
+                _ => ("", ""), // refused below
             };
             if (!ulong.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var next))
             {
-                throw new CommandRefusedException(
-                    $"--starting-token: {token} is not the next_token of a page{(hsms.Count > 1 ? "; for an event's number, also give --hsm" : "")}"
-                );
+                var hint = hsms.Count > 1 ? "; for an event's number, also give --hsm" : "";
+                throw new CommandRefusedException($"--starting-token: {token} is not the next_token of a page{hint}");
             }
 
             if (_next.ContainsKey(hsm))

@@ -70,7 +70,8 @@ internal static class VerifyLogCommand
         }
 
         var answers = VerifyAll(copies, anchors);
-        foreach (var gap in answers.Select(answer => answer[Uncovered]).OfType<JsonArray>().SelectMany(gaps => gaps))
+        var gapsOfEachLog = answers.Select(answer => answer[Uncovered]).OfType<JsonArray>();
+        foreach (var gap in gapsOfEachLog.SelectMany(gaps => gaps))
         {
             await Console.Error.WriteLineAsync($"INCOMPLETE: {gap!["text"]}");
         }
@@ -87,7 +88,8 @@ internal static class VerifyLogCommand
         {
             try
             {
-                answers.Add(Verify(log, logs.Count == 1 ? anchors : [.. anchors.Where(anchor => anchor.Hsm == log.Hsm)]));
+                var ownAnchors = logs.Count == 1 ? anchors : [.. anchors.Where(anchor => anchor.Hsm == log.Hsm)];
+                answers.Add(Verify(log, ownAnchors));
             }
             catch (CommandRefusedException fault) when (logs.Count > 1)
             {
@@ -133,8 +135,8 @@ internal static class VerifyLogCommand
         return joined;
     }
 
-    // The live log is always longer than the copy, because it also contains this login. The events that are missing in the copy are only
-    // counted. If the live log is not longer, verification with its head as an anchor shows whether it is another log.
+    // Counts the events by which each copy is behind its live log. The live log must be longer, because it has
+    // this login. If it is not, the copy is verified against the live head, which shows whether it is another log.
     private static async Task<JsonObject> CompareAsync(Call call, IReadOnlyList<ExportedLog> copies, List<JsonObject> answers, IReadOnlyList<AuditHead> anchors)
     {
         await using var logs = await ClusterLogs.OpenAsync(call);

@@ -98,7 +98,8 @@ internal static class EveryHsm
 
         // HSMs of the first release do not name the others. If the cluster has named its HSMs, then an address in the configuration that
         // does not answer does not belong to any of them.
-        var unlisted = replies.Where(reply => places.Length == 0 || (reply.Value is not null && places.All(place => place.Hsm != reply.Hsm)));
+        bool IsUnlistedHsm(Reply<T> reply) => reply.Value is not null && places.All(place => place.Hsm != reply.Hsm);
+        var unlisted = places is [] ? replies : replies.Where(IsUnlistedHsm);
         foreach (var reply in unlisted.DistinctBy(reply => reply.Hsm ?? reply.Address.ToString()))
         {
             yield return new HsmAnswer<T>(reply.Address, reply.Hsm, null, reply.Value, reply.Cause);

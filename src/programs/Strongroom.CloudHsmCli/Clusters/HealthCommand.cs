@@ -41,25 +41,23 @@ internal static class HealthCommand
         var admins = users.Count(user => user.Role == (ulong)Role.Admin);
         string[] warnings = [.. hsms.SelectMany(hsm => Trouble(hsm, hsms.Count, settings)).Concat(OwnCertificates(cluster.Configuration)).Distinct()];
         var isDegraded = hsms.Any(hsm => hsm.Value is null or { IsStoreAway: true });
+        string StatusOfHsm(HsmAnswer<HsmHealth> hsm) => StatusOf(Trouble(hsm, hsms.Count, settings));
+        var described = hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value, answers), StatusOfHsm(hsm)));
+        var recommendations = UpgradeProgress
+            .Pending(answers)
+            .Concat(admins == 1 ? [OnlyAdmin] : [])
+            .Concat(Recommendations(settings, hsms.Count))
+            .Concat(WarnOfUnerasedHsms(answers))
+            .Concat(WarnOfEarlierGcmUse(answers));
         return new JsonObject
         {
             ["cluster-id"] = answers[0].Health.Cluster,
             ["status"] = isDegraded ? "degraded" : StatusOf(warnings),
-            ["hsms"] = new JsonArray([
-                .. hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value, answers), StatusOf(Trouble(hsm, hsms.Count, settings)))),
-            ]),
+            ["hsms"] = new JsonArray([.. described]),
             ["warnings"] = new JsonArray([.. warnings.Select(warning => JsonValue.Create(warning))]),
             ["settings"] = new JsonObject(settings.Select(setting => KeyValuePair.Create(setting.Name, (JsonNode?)setting.Value))),
             ["record-form"] = answers.Max(answer => answer.WrittenForm),
-            ["recommendations"] = new JsonArray([
-                .. UpgradeProgress
-                    .Pending(answers)
-                    .Concat(admins == 1 ? [OnlyAdmin] : [])
-                    .Concat(Recommendations(settings, hsms.Count))
-                    .Concat(WarnOfUnerasedHsms(answers))
-                    .Concat(WarnOfEarlierGcmUse(answers))
-                    .Select(text => JsonValue.Create(text)),
-            ]),
+            ["recommendations"] = new JsonArray([.. recommendations.Select(text => JsonValue.Create(text))]),
         };
     }
 
@@ -158,7 +156,8 @@ internal static class HealthCommand
     // Checks the CA that this client uses to verify the cluster, and the certificate that this client presents to the cluster.
     private static IEnumerable<string> OwnCertificates(ClusterConfiguration configuration)
     {
-        foreach (var path in new[] { configuration.Followed is null ? configuration.CaFile : null, configuration.Client?.Certificate }.OfType<string>())
+        var caFile = configuration.Followed is null ? configuration.CaFile : null;
+        foreach (var path in new[] { caFile, configuration.Client?.Certificate }.OfType<string>())
         {
             foreach (var certificate in LogCertificates.Read(path))
             {

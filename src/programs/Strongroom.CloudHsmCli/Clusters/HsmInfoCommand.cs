@@ -16,10 +16,9 @@ internal static class HsmInfoCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var hsms = await EveryHsm.AskAsync(call.Cluster(), AskAsync, EveryHsm.Within, call.Cancel);
-        return new JsonObject
-        {
-            ["hsms"] = new JsonArray([.. hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value?.Health, hsms.Select(other => other.Value?.Health))))]),
-        };
+        var allHealth = hsms.Select(hsm => hsm.Value?.Health);
+        var described = hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value?.Health, allHealth)));
+        return new JsonObject { ["hsms"] = new JsonArray([.. described]) };
     }
 
     private static async Task<Description> AskAsync(HsmClient client, GetClusterInfoReply info, CancellationToken cancel) =>

@@ -70,9 +70,9 @@ internal static class ReplicateCommands
         }
 
         var path = call.Need(Destination);
-        await using var destinationShell = new CommandShell(call.Prompt, call.Shell.Output, name =>
-            name == CliConfiguration.Variable ? path : call.Shell.Variable(OfDestination + name) ?? call.Shell.Variable(name)
-        );
+        string? Inherited(string name) => call.Shell.Variable(OfDestination + name) ?? call.Shell.Variable(name);
+        string? DestinationVariable(string name) => name == CliConfiguration.Variable ? path : Inherited(name);
+        await using var destinationShell = new CommandShell(call.Prompt, call.Shell.Output, DestinationVariable);
 
         var destination = await destinationShell.LoggedInAsync(id: null, call.Cancel);
         await ApprovalFile.ShowAsync(call, Approval);

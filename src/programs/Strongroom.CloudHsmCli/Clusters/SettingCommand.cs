@@ -72,10 +72,8 @@ internal static class SettingCommand
 
     private static async Task<JsonNode> SetAsync(Call call)
     {
-        WireSetting[] changes =
-        [
-            .. Settings.Where(setting => call.Get(setting) is not null).Select(setting => new WireSetting(setting.Name[2..], call.Get(setting)!)),
-        ];
+        var given = Settings.Where(option => call.Get(option) is not null);
+        var changes = given.Select(option => new WireSetting(option.Name["--".Length..], call.Get(option)!)).ToArray();
         var cluster = await call.LoggedInAsync();
         if (changes.Contains(new("require-fips-provider", "on")))
         {
@@ -104,7 +102,8 @@ internal static class SettingCommand
         RefuseObstacle(hsms, "Every HSM must run with a FIPS provider: docs/security/fips.md");
     }
 
-    // Refuses a setting that an HSM does not know, because it would stop. Some with record format 10 lack this one.
+    // Refuses a setting that an HSM does not know, because that HSM would stop.
+    // The record format does not show this: some HSMs with format 10 lack local-socket.
     private static async Task RequireKnownAsync(ClusterLink cluster, string name, CancellationToken cancel)
     {
         var hsms = await EveryHsm.AskAsync(

@@ -51,7 +51,8 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
                 throw new JsonException($"it has {clusters.Count} clusters; 1 to {MaxClusters} are possible");
             }
 
-            var configured = clusters.Select(entry => ReadFollowed(path, entry ?? throw new JsonException("a cluster is null")));
+            var entries = clusters.Select(entry => entry ?? throw new JsonException("a cluster is null"));
+            var configured = entries.Select(entry => ReadFollowed(path, entry));
             return new CliConfiguration(path, [.. configured]) { Log = LogSettings.Of(document!) };
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException or InvalidDataException)
@@ -71,10 +72,14 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
                 : throw new CommandRefusedException($"Several clusters are configured; choose one by --cluster-id: {string.Join(", ", names)}");
         }
 
-        // If the file does not contain the cluster's id, use the given id. The client then refuses an HSM of any other cluster.
-        return Clusters.FirstOrDefault(cluster => cluster.ClusterId == id)
-            ?? (Clusters is [{ ClusterId: null } only] ? only with { ClusterId = id } : null)
-            ?? throw new CommandRefusedException($"{path} has no cluster {id}");
+        // A single cluster can be configured without an id. With the given id, the client refuses any other cluster.
+        if (Clusters is [{ ClusterId: null } only])
+        {
+            return only with { ClusterId = id };
+        }
+
+        var named = Clusters.FirstOrDefault(cluster => cluster.ClusterId == id);
+        return named ?? throw new CommandRefusedException($"{path} has no cluster {id}");
     }
 
     // Reads a cluster. If it has a learned_file, the keys and HSMs that programs have stored there are used.
@@ -118,11 +123,12 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         };
     }
 
-    internal static HostAndPort[] ReadAddresses(JsonArray hsms, bool isLibraryFormat) =>
-        [
-            .. hsms.Where(hsm => (bool?)hsm?["enable"] ?? true)
-                .Select(hsm => ReadAddress(hsm ?? throw new JsonException("an HSM is null"), isLibraryFormat ? "address" : "hostname")),
-        ];
+    internal static HostAndPort[] ReadAddresses(JsonArray hsms, bool isLibraryFormat)
+    {
+        var hostMember = isLibraryFormat ? "address" : "hostname";
+        var entries = hsms.Select(hsm => hsm ?? throw new JsonException("an HSM is null"));
+        return [.. entries.Where(hsm => (bool?)hsm["enable"] ?? true).Select(hsm => ReadAddress(hsm, hostMember))];
+    }
 
     private static HostAndPort ReadAddress(JsonNode hsm, string name) =>
         Port(hsm["port"]) switch

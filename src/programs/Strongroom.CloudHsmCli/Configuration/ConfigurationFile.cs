@@ -32,7 +32,8 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
 
         try
         {
-            return new FileInfo(path).Length <= MaxSize && SavedJson.ReadNode(path) is JsonObject document && document["clusters"] is JsonArray
+            var content = new FileInfo(path).Length <= MaxSize ? SavedJson.ReadNode(path) : null;
+            return content is JsonObject document && document["clusters"] is JsonArray
                 ? new ConfigurationFile(path, document, isNew: false)
                 : throw new CommandRefusedException($"{path} already exists and is not a configuration (it has no \"clusters\"); nothing was changed");
         }
@@ -66,8 +67,8 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
     public void Remove(JsonObject cluster) => Entries.Remove(Entries.OfType<JsonObject>().First(entry => ClusterIn(entry) == cluster));
 
     /// <summary>
-    /// Changes settings of the log. If the file has none, the defaults are added. The file that DIR/env names has log settings in its own
-    /// format. They are replaced only when a setting is changed.
+    /// Changes the log settings in the section "logging", and adds the defaults if it is missing. The file that DIR/env
+    /// names has the library's section "log" instead. That section is converted only when a setting changes.
     /// </summary>
     public void ChangeLog(Component component, IReadOnlyDictionary<string, string> changes)
     {

@@ -104,7 +104,8 @@ internal static class ConfigureTool
     {
         var file = Open(component, parsed);
         var id = parsed.GetValue(ConfigureOptions.ClusterId) ?? throw new CommandRefusedException("Name the cluster: --cluster-id ID");
-        file.Remove(file.Find(id) ?? throw new CommandRefusedException($"{file.FullName} has no cluster {id}"));
+        var cluster = file.Find(id) ?? throw new CommandRefusedException($"{file.FullName} has no cluster {id}");
+        file.Remove(cluster);
         return Save(file, $"Removed {id} from {file.FullName}", cancel);
     }
 

@@ -14,8 +14,9 @@ internal static class SignatureInput
     {
         var filter = KeyFilter.Parse(call.Need(KeyFilterOption));
         var plan = algorithm.Plan(call);
-        var readyInput = plan.Hash is null || plan.IsDigest ? plan.Check(Data.Read(call)) : null;
-        using var toHash = readyInput is null ? Data.Open(call) : Stream.Null;
+        var needsHashing = plan.Hash is not null && !plan.IsDigest;
+        var readyInput = needsHashing ? null : plan.Check(Data.Read(call));
+        using var toHash = needsHashing ? Data.Open(call) : Stream.Null;
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);
         var key = await filter.FindOneAsync(session, call.Cancel);

@@ -55,8 +55,10 @@ internal static class RawKeyFile
         var text = saved.TrimEnd((byte)0).Trim(" \t\r\n\"'"u8);
         if (text.Length >= MinKeySize && !text.ContainsAnyExcept(Hexadecimal))
         {
-            // xxd can't read UTF-16 or a byte-order mark.
-            throw Refusal("hexadecimal digits", saved.Length == size ? $"xxd -r -p {path}" : $"tr -cd 0-9a-fA-F < {path} | xxd -r -p");
+            // xxd can't read UTF-16 or a byte-order mark, so tr must strip those first.
+            var isPlainUtf8 = saved.Length == size;
+            var decoder = isPlainUtf8 ? $"xxd -r -p {path}" : $"tr -cd 0-9a-fA-F < {path} | xxd -r -p";
+            throw Refusal("hexadecimal digits", decoder);
         }
 
         var digits = text.TrimEnd((byte)'=');
@@ -92,7 +94,8 @@ internal static class RawKeyFile
 
         // In UTF-8, the letters of the alphabets from Latin to Arabic have only bytes below 0xE0.
         var isAlphabetic = hasUtf16Mark && CountFrom(0xE0, saved) == 0;
-        return IsPrintable(saved) && Utf8.IsValid(saved) && (isAlphabetic || CountFrom(0x80, saved) <= saved.Length / 2);
+        var isMostlyAscii = CountFrom(0x80, saved) <= saved.Length / 2;
+        return IsPrintable(saved) && Utf8.IsValid(saved) && (isAlphabetic || isMostlyAscii);
     }
 
     // ASCII with a few other characters. About one in 14,000 random keys of 16 bytes also passes, which only causes a note.

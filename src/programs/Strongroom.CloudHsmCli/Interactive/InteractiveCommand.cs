@@ -78,13 +78,11 @@ internal static class InteractiveCommand
 
     private static string PromptText(CommandShell shell)
     {
-        if (shell.Configuration.Clusters.Count == 1)
+        if (shell.Configuration.Clusters.Count == 1 || shell.DefaultCluster is not { Length: > 0 } cluster)
         {
             return "aws-cloudhsm > ";
         }
 
-        var cluster = shell.DefaultCluster ?? "";
-        var user = cluster.Length > 0 ? shell.Cluster(cluster).Login?.Name : null;
-        return $"{(user is null ? "" : user + "@")}{(cluster.Length > 0 ? cluster : "aws-cloudhsm")} > ";
+        return shell.Cluster(cluster).Login?.Name is { } user ? $"{user}@{cluster} > " : $"{cluster} > ";
     }
 }

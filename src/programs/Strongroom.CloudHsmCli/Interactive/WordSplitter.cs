@@ -14,9 +14,12 @@ internal static class WordSplitter
     /// Whether the line ends with a backslash that is not escaped by another one. Always false if the line is longer than
     /// <see cref="Split"/> accepts. On Windows, the backslash must follow a space.
     /// </summary>
-    public static bool GoesOn(string line) =>
-        line.Length <= MaxLine
-        && (OperatingSystem.IsWindows() ? line.EndsWith(" \\", StringComparison.Ordinal) : (line.Length - line.AsSpan().TrimEnd('\\').Length) % 2 == 1);
+    public static bool GoesOn(string line)
+    {
+        var trailingBackslashes = line.Length - line.AsSpan().TrimEnd('\\').Length;
+        var endsAsOnWindows = line.EndsWith(" \\", StringComparison.Ordinal);
+        return line.Length <= MaxLine && (OperatingSystem.IsWindows() ? endsAsOnWindows : trailingBackslashes % 2 == 1);
+    }
 
     public static IReadOnlyList<string> Split(string line)
     {
@@ -28,22 +31,22 @@ internal static class WordSplitter
         var words = new List<string>();
         var word = new StringBuilder();
         var inWord = false;
-        var quote = '\0';
+        char? quote = null; // the open quotation mark
         for (var i = 0; i < line.Length; i++)
         {
             var letter = line[i];
             var isBackslash = letter == '\\' && !OperatingSystem.IsWindows() && i + 1 < line.Length;
-            var escapesNext = isBackslash && (quote == '\0' || (quote == '"' && line[i + 1] is '"' or '\\'));
+            var escapesNext = isBackslash && (quote is null || (quote == '"' && line[i + 1] is '"' or '\\'));
             if (escapesNext)
             {
                 word.Append(line[++i]);
                 inWord = true;
             }
-            else if (quote != '\0')
+            else if (quote is not null)
             {
                 if (letter == quote)
                 {
-                    quote = '\0';
+                    quote = null;
                 }
                 else
                 {
@@ -68,7 +71,7 @@ internal static class WordSplitter
             }
         }
 
-        if (quote != '\0')
+        if (quote is not null)
         {
             throw new CommandRefusedException($"A quotation mark {quote} is not closed");
         }

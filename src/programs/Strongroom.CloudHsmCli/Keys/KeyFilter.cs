@@ -33,7 +33,7 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
             query.Equal(attribute, value);
             if (index > 0)
             {
-                query.And();
+                query.And(); // reverse Polish notation: joins this condition with the earlier ones
             }
         }
 

@@ -94,11 +94,11 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
                 _next++;
                 _query.Above(RequireOrdered(attribute), Value());
                 break;
-            case "<=":
+            case "<=": // present, and not above
                 _next++;
                 _query.Present(RequireOrdered(attribute)).Above(attribute, Value()).Not().And();
                 break;
-            case ">=":
+            case ">=": // present, and not below
                 _next++;
                 _query.Present(RequireOrdered(attribute)).Below(attribute, Value()).Not().And();
                 break;
@@ -110,7 +110,7 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
                 _next++;
                 ParseInList(attribute);
                 break;
-            default:
+            default: // A name without an operator: a flag must be true, and any other attribute must be present.
                 _ = attribute.Form == AttributeForm.Flag ? _query.Equal(attribute, "true") : _query.Present(attribute);
                 break;
         }
