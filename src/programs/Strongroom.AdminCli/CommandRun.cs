@@ -62,16 +62,17 @@ internal static class CommandRun
         }
         catch (IdentityException refusal)
         {
-            Screen.Error(refusal.Message, null);
+            Screen.Error(refusal.Message, remedy: null);
         }
         catch (HsmRefusedException refused)
         {
             Screen.Error($"The HSM refused: {refused.Message}", AdminCredentialsInput.NextStepAfter(refused, parsed));
         }
-        catch (ArgumentException) when (TypedCommand.FindEmptyValue(parsed) is { } name)
+        catch (ArgumentException error) when (error.GetType() == typeof(ArgumentException) && TypedCommand.ListEmpty(parsed) is not [])
         {
             // .NET throws this for an empty path. The parser can't refuse empty values, because some options accept them.
-            Screen.Error($"{name} is empty", "Give it a value. In a script, check that the variable is set.");
+            var faults = TypedCommand.ListEmpty(parsed).Select(name => $"{name} is empty");
+            Screen.Error(string.Join(", ", faults), "Give it a value. In a script, check that the variable is set.");
         }
         catch (Exception error) when (IsFailureOfEnvironment(error))
         {

@@ -14,10 +14,10 @@ internal static class Results
     public static bool IsRedirected => Receiver.Value is not null;
 
     /// <summary>Runs a command as with <c>--json</c>, and passes its document to the receiver instead of printing it.</summary>
-    public static async Task<int> RedirectAsync(Action<JsonNode> receiver, Func<Task<int>> command)
+    public static async Task RedirectAsync(Action<JsonNode> receiver, Func<Task> command)
     {
-        Receiver.Value = receiver;
-        return await command();
+        Receiver.Value = receiver; // An async method's caller does not see this change.
+        await command();
     }
 
     public static void Print(ParseResult parsed, IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
@@ -98,11 +98,9 @@ internal static class Results
         }
         else
         {
-            Screen.Line(TextOf(document));
+            Screen.Line(document.ToJsonString(Indented));
         }
     }
-
-    public static string TextOf(JsonNode document) => document.ToJsonString(Indented);
 
     /// <summary>Converts the rows to objects. The heading <c>KMS key</c> becomes the name <c>kms_key</c>.</summary>
     public static JsonArray ToJson(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)

@@ -21,7 +21,7 @@ internal static class Screen
     /// <summary>Prints what a library reports.</summary>
     public static IProgress<ProgressReport> Progress { get; } = new ScreenProgress();
 
-    public static void Line(string text = "") => Detail(text, null);
+    public static void Line(string text = "") => Detail(text, coloured: null);
 
     public static void Heading(string text) => Detail(text, $"[bold]{text}[/]");
 

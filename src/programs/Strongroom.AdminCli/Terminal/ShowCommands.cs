@@ -1,4 +1,5 @@
 using System.CommandLine.Invocation;
+using System.CommandLine.Parsing;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Servers.XksServing;
@@ -57,25 +58,41 @@ internal static class ShowCommands
         var example = $"strongroom {noun.Path} show {noun.Example}";
         return CommandLineOptions.Command("show", $"Show one {noun.Title}.", example, ShowAsync, [name, .. options]);
 
-        Task<int> ShowAsync(ParseResult parsed, CancellationToken cancel) =>
-            Results.RedirectAsync(
-                document => Print(parsed, noun, parsed.GetValue(name)!, document),
-                () => ((AsynchronousCommandLineAction)list.Action!).InvokeAsync(parsed, cancel)
-            );
+        async Task ShowAsync(ParseResult parsed, CancellationToken cancel) =>
+            Print(parsed, await FindAsync(parsed, noun, list, parsed.GetValue(name)!, cancel));
     }
 
-    // A name can have several entries, for example in two accounts. So the JSON document is always an array.
-    private static void Print(ParseResult parsed, Noun noun, string name, JsonNode document)
+    // A name can have several entries, for example in two accounts.
+    private static async Task<JsonObject[]> FindAsync(ParseResult parsed, Noun noun, Command list, string name, CancellationToken cancel)
     {
-        JsonObject[] entries = [.. noun.EntriesOf(document).Where(entry => noun.Matches($"{entry[noun.Member]}", name))];
-        if (entries is [])
+        JsonObject[] entries = [];
+        try
         {
-            throw new RefusalException($"There is no {noun.Title} {name}.", OwnCommand.In(parsed.Layout(), $"{noun.Path} list"));
+            await Results.RedirectAsync(Select, () => ((AsynchronousCommandLineAction)list.Action!).InvokeAsync(parsed, cancel));
+        }
+        catch (RefusalException) when (entries is not [])
+        {
+            // After it has listed the backups, `backup list` fails if another backup is unreadable.
         }
 
-        if (parsed.GetValue(CommandLineOptions.Json))
+        if (entries is [])
         {
-            Screen.Line(Results.TextOf(new JsonArray([.. entries.Select(entry => entry.DeepClone())])));
+            var given = parsed.CommandResult.Children.OfType<OptionResult>().Where(result => result.Option != CommandLineOptions.Directory);
+            var listing = OwnCommand.In(parsed.Layout(), $"{noun.Path} list", [.. given.SelectMany(CalledCommand.WordsOf)]);
+            throw new RefusalException($"There is no {noun.Title} {name}.", listing);
+        }
+
+        return entries;
+
+        void Select(JsonNode document) => entries = [.. noun.EntriesOf(document).Where(HasName)];
+        bool HasName(JsonObject entry) => noun.Matches($"{entry[noun.Member]}", name) || (string?)entry["arn"] == name;
+    }
+
+    private static void Print(ParseResult parsed, JsonObject[] entries)
+    {
+        if (parsed.WantsJson())
+        {
+            Results.Print(new JsonArray([.. entries.Select(entry => entry.DeepClone())]));
             return;
         }
 
@@ -116,7 +133,7 @@ internal static class ShowCommands
     private static bool IsProvider(string arn, string issuer) =>
         arn == issuer || arn.EndsWith($":oidc-provider/{issuer.Replace("https://", "", StringComparison.Ordinal)}", StringComparison.Ordinal);
 
-    private static bool IsKeyStore(string path, string prefix) => path == prefix || path == $"/{prefix}{XksStores.PathOf("")}";
+    private static bool IsKeyStore(string path, string prefix) => path == prefix || path == $"/{prefix}{XksStores.PathOf(prefix: "")}";
 
     /// <param name="Member">The member of a listed entry that has its name.</param>
     private sealed record Noun(string Path, string Title, string Argument, string Member, string Example)

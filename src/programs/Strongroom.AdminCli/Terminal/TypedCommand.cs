@@ -97,14 +97,13 @@ internal static class TypedCommand
         return true;
     }
 
-    /// <summary>Returns the name of the first option or argument that was given an empty value.</summary>
-    public static string? FindEmptyValue(ParseResult parsed) =>
-        parsed.CommandResult.Children.FirstOrDefault(given => given.Tokens.Any(word => word.Value is "")) switch
-        {
-            OptionResult option => option.Option.Name,
-            ArgumentResult argument => argument.Argument.Name,
-            _ => null,
-        };
+    /// <summary>Returns the names of the options and arguments that were given an empty value.</summary>
+    public static string[] ListEmpty(ParseResult parsed) =>
+        [
+            .. from given in parsed.CommandResult.Children
+            where given.Tokens.Any(word => word.Value is "")
+            select given is OptionResult option ? option.Option.Name : ((ArgumentResult)given).Argument.Name,
+        ];
 
     // Returns the unknown options that the parser has taken as the value of an argument.
     // The argument "command" of `dev` and `help` is exempt, because it is a whole command line.

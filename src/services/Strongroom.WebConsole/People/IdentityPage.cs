@@ -44,7 +44,7 @@ internal static class IdentityPage
         {
             Parent = (kind + "s", To("people", ("kind", kind))),
             Actions = [When(hasActivity, LinkButton(To("activity", ("user", userFilter)), "Activity")), delete],
-            Commands = [$"strongroom iam {word} list --json", $"strongroom iam policy list --{word} {ShellWord.Quote(name)}"],
+            Commands = [$"strongroom iam {word} show {ShellWord.Quote(name)}", "strongroom iam policy list --json"],
         };
     }
 

@@ -87,6 +87,8 @@ $ strongroom iam policy show listing
 document {…ListKeys
 role lister
 group readers
+$ strongroom iam role show arn:aws:iam::$ACCOUNT:role/team/lister
+role lister
 $ strongroom iam role show lister
 role lister
 longest session 7200

@@ -29,6 +29,8 @@ public sealed partial class ShownCommandsTests
     [InlineData("backup --out FILE", true)]
     [InlineData("host enroll", true)]
     [InlineData("hsm restrat", true)]
+    [InlineData("iam policy list --user alice", true)]
+    [InlineData("iam policy list --{word} alice", true)]
     [InlineData("hsm restart HSM --dir DIR", false)]
     [InlineData("iam user", false)]
     public void Check_finds_earlier_and_unknown_commands(string line, bool isWrong) => Assert.Equal(isWrong, IsWrong(line, isSurelyCommand: true));
@@ -56,8 +58,9 @@ public sealed partial class ShownCommandsTests
         var path = known.LastOrDefault() ?? "";
         if (known is not [] && RealCommands.Visible[path].Subcommands.Count == 0)
         {
-            var earlier = EarlierSpelling.Describe(RealCommands.Root, path);
-            return words.Any(word => word.StartsWith("--", StringComparison.Ordinal) && earlier.Contains($"  {word} ", StringComparison.Ordinal));
+            var options = RealCommands.Visible[path].Options.Select(option => option.Name).Append("--help");
+            var ownWords = words.TakeWhile(word => word is not ("|" or "&&" or "||" or "#"));
+            return ownWords.Select(word => Regex.Match(word, @"^--[\w{-]+").Value).Except(options).Any(unknown => unknown is not "");
         }
 
         var next = words.ElementAtOrDefault(known.Length) ?? "";

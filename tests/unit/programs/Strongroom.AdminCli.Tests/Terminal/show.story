@@ -23,6 +23,10 @@ hsms $HSM
 $ strongroom setting show wrap-with-trusted $ADMIN
 setting wrap-with-trusted value off
 ! approve-rights
+$ strongroom setting show nothing $ADMIN
+2> There is no setting nothing.
+2> setting list … --as admin
+[exit 1]
 $ echo wrong-password > wrong
 $ strongroom setting show wrap-with-trusted --as nobody --as-password-file wrong
 ! value
