@@ -12,7 +12,7 @@ public static class StoreCopy
     /// <exception cref="StoreException">The revision was compacted during the copy. Start again.</exception>
     public static async Task ReadAsync(IStore store, Func<IReadOnlyList<StoredRecord>, Task> take, CancellationToken cancel)
     {
-        var page = await store.ReadAsync(new("", Limit: RecordsAtOnce), cancel);
+        var page = await store.ReadAsync(new(Prefix: "", Limit: RecordsAtOnce), cancel);
         var at = page.At;
         while (true)
         {
@@ -24,7 +24,7 @@ public static class StoreCopy
                 return;
             }
 
-            page = await store.ReadAsync(new("", at, page.Next, RecordsAtOnce), cancel);
+            page = await store.ReadAsync(new(Prefix: "", at, page.Next, RecordsAtOnce), cancel);
         }
     }
 
@@ -135,8 +135,13 @@ public static class StoreCopy
             throw new StoreDamagedException("the copy", "it has no head");
         }
 
-        return (head.Head.Sum, head.Head.Records) == (sum, records)
+        if (head.Head.Records != records)
+        {
+            throw new StoreDamagedException("the copy", $"it has {records} records, but the head at {head.Position} counts {head.Head.Records}");
+        }
+
+        return head.Head.Sum == sum
             ? new(head.Position, records)
-            : throw new StoreDamagedException("the copy", $"it has {records} records, but the head at {head.Position} counts {head.Head.Records}");
+            : throw new StoreDamagedException("the copy", $"a record is another version than the one in the head at {head.Position}");
     }
 }
