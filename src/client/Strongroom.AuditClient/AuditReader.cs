@@ -140,5 +140,5 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
     }
 
     private LogGap[] FindUnknownLogs() =>
-        archive.HasFailed ? [new("", GapCause.Unreachable, $"The events of former HSMs may be missing. {archive.Unreachable}")] : [];
+        archive.HasFailed ? [new(Log: "", GapCause.Unreachable, $"The events of former HSMs may be missing. {archive.Unreachable}")] : [];
 }

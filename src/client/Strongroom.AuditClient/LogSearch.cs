@@ -50,7 +50,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
             var start = await _segments.StartAsync(0, cancel);
             if (start is null || start.Value.Sequence > first)
             {
-                AddAbsentGap(null, start?.Time, "the HSM no longer has them");
+                AddAbsentGap(since: null, start?.Time, "the HSM no longer has them");
             }
         }
 
@@ -143,11 +143,11 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         var lastEventTime = _outline.Last?.Event.Time;
         if (history.Silence is { } silence)
         {
-            AddGap(GapCause.Unreachable, lastEventTime, null, $"the HSM does not answer: {silence}");
+            AddGap(GapCause.Unreachable, lastEventTime, until: null, $"the HSM does not answer: {silence}");
         }
         else if (_segments.Count == 0)
         {
-            AddAbsentGap(null, history.Left, "the HSM has left the cluster, and no copy of its log can be read from here");
+            AddAbsentGap(since: null, history.Left, "the HSM has left the cluster, and no copy of its log can be read from here");
         }
         else if (!_outline.EndsWithErasure && !(lastEventTime >= history.Left))
         {

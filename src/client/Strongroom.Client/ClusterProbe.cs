@@ -18,7 +18,8 @@ public sealed record ClusterProbe(string ClusterId, string KeySha256)
     /// <summary>Connects and asks for the cluster's id. Sends nothing else.</summary>
     /// <exception cref="HsmUnreachableException">No answer within 10 s.</exception>
     /// <exception cref="HsmNotTrustedException"><paramref name="trust"/> does not accept the certificate.</exception>
-    public static Task<ClusterProbe> AskAsync(IPEndPoint hsm, ClusterTrust trust, CancellationToken cancel = default) => AskAsync(hsm, trust, null, cancel);
+    public static Task<ClusterProbe> AskAsync(IPEndPoint hsm, ClusterTrust trust, CancellationToken cancel = default) =>
+        AskAsync(hsm, trust, client: null, cancel);
 
     /// <summary>Like the other overload, but presents a client certificate, as clusters with mTLS require.</summary>
     public static async Task<ClusterProbe> AskAsync(IPEndPoint hsm, ClusterTrust trust, SslStreamCertificateContext? client, CancellationToken cancel = default)
@@ -27,7 +28,7 @@ public sealed record ClusterProbe(string ClusterId, string KeySha256)
         ArgumentNullException.ThrowIfNull(trust);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(Within);
-        var stream = await SecureStream.OpenAsync(hsm, null, trust, client, cancel, deadline.Token).ConfigureAwait(false);
+        var stream = await SecureStream.OpenAsync(hsm, cluster: null, trust, client, cancel, deadline.Token).ConfigureAwait(false);
         var connection = new Connection(stream, hsm.ToString(), new SeenPosition());
         await using (connection.ConfigureAwait(false))
         {

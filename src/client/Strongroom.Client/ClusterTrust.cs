@@ -71,7 +71,7 @@ public sealed class ClusterTrust
     }
 
     /// <summary>Reads the certificates of the customer's CA from a PEM file. The client reads the file again for each new connection.</summary>
-    public static ClusterTrust FromFile(string caFile, string? clusterKeySha256) => FromFile(caFile, clusterKeySha256!, null);
+    public static ClusterTrust FromFile(string caFile, string? clusterKeySha256) => FromFile(caFile, clusterKeySha256!, nextClusterKeySha256: null);
 
     /// <summary>Like <see cref="FromFile(string, string?)"/>, but also accepts the cluster's next key.</summary>
     public static ClusterTrust FromFile(string caFile, string clusterKeySha256, string? nextClusterKeySha256)

@@ -206,7 +206,7 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
 
     /// <summary>Authenticates a backup that this HSM has made, and returns how new it is.</summary>
     public Task<InspectBackupReply> InspectBackupAsync(string path, CancellationToken cancel = default) =>
-        CallAsync<InspectBackupRequest, InspectBackupReply>(new(path, default, ""), cancel, BackupWithin);
+        CallAsync<InspectBackupRequest, InspectBackupReply>(new(path, default, RootKeyFile: ""), cancel, BackupWithin);
 
     /// <summary>Counts the cluster's keys that were created or changed after the commit with this sequence.</summary>
     public async Task<ulong> CountNewKeysAsync(ulong sequence, CancellationToken cancel = default) =>

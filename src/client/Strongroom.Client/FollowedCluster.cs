@@ -143,7 +143,7 @@ public sealed class FollowedCluster
         var configured = ClusterFacts.Read(entry);
         return (string?)entry["learned_file"] is { Length: > 0 } file
             ? new(file, configured, ReadLearned(file, configured))
-            : new(null, configured, configured);
+            : new(LearnedFile: null, configured, configured);
     }
 
     // Without a usable file, the configuration applies. The next change replaces such a file.

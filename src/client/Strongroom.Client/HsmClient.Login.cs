@@ -95,7 +95,7 @@ public sealed partial class HsmClient
         catch when (Login.Number == loginNumber)
         {
             // No HSM has confirmed the logout. So each one must end the login before it gets another call.
-            Login.Change(null, at: null);
+            Login.Change(ticket: null, at: null);
             throw;
         }
     }

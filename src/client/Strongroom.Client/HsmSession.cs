@@ -113,7 +113,7 @@ public sealed class HsmSession : IAsyncDisposable
 
     /// <summary>Encrypts, decrypts, signs or digests data in one request. Returns the output, and the IV if the HSM generated one.</summary>
     public Task<PerformReply> PerformAsync(Use use, WireMechanism mechanism, ulong key, ReadOnlyMemory<byte> data, CancellationToken cancel = default) =>
-        Client.CallAsync<PerformRequest, PerformReply>(new(Id, (ulong)use, mechanism, key, data, null), cancel);
+        Client.CallAsync<PerformRequest, PerformReply>(new(Id, (ulong)use, mechanism, key, data, Signature: null), cancel);
 
     /// <summary>Like <see cref="PerformAsync"/>, on behalf of a request to another service. The audit log contains that request's id.</summary>
     public async Task<PerformReply> PerformForAsync(

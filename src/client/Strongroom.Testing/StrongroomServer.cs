@@ -13,11 +13,11 @@ public sealed class StrongroomServer(Uri endpoint)
     public Uri Endpoint => endpoint;
 
     /// <summary>Deletes all keys and users, and applies the seed again. PKCS#11 clients usually stay logged in.</summary>
-    public Task ResetAsync(CancellationToken cancel = default) => SendAsync("state/reset", "", cancel);
+    public Task ResetAsync(CancellationToken cancel = default) => SendAsync("state/reset", body: "", cancel);
 
     /// <summary>Moves the KMS's clock forward. Returns after the rotations and deletions that have become due.</summary>
     public Task AdvanceClockAsync(TimeSpan step, CancellationToken cancel = default) =>
-        SendAsync($"clock?days={step.TotalDays.ToString(CultureInfo.InvariantCulture)}", "", cancel);
+        SendAsync($"clock?days={step.TotalDays.ToString(CultureInfo.InvariantCulture)}", body: "", cancel);
 
     /// <summary>Creates an IAM user whose requests are checked. An existing user keeps its access key, and gets the new policy.</summary>
     /// <param name="policy">An IAM policy in JSON. Without one, only key policies and grants give the user access.</param>

@@ -54,7 +54,7 @@ public sealed partial class Module
         }
 
         Module module = await ServeAsync(options, store, keys, state, live);
-        await module.Audit.RecordAsync(AuditOperation.CreateCluster, null);
+        await module.Audit.RecordAsync(AuditOperation.CreateCluster, detail: null);
         return new CreatedCluster(module, code);
     }
 

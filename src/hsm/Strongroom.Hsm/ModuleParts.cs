@@ -77,7 +77,7 @@ internal sealed class ModuleParts : IDisposable
         Statements = new KeyStatements(Ring);
         Search = new KeySearch(Finder, Reader);
         KeyTokenSecrets = new KeyTokenSecrets(state.Kms, keys, options.TokenKeys);
-        Passed = options.Passed ?? new PassedTime(null, wall, options.BootClock);
+        Passed = options.Passed ?? new PassedTime(path: null, wall, options.BootClock);
         KeyTokenRing = new KeyTokenRing(state, KeyTokenSecrets, Passed);
         TokenEpochs = new TokenEpochs(
             state,

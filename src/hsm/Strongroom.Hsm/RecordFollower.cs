@@ -36,8 +36,8 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
         FormerPassword.Prefix,
         GcmUnwrapRecord.Path,
         TrailAnchors.Prefix,
-        KmsRecords.PathOfServer(""),
-        KmsRecords.PathOfPartner(""),
+        KmsRecords.PathOfServer(name: ""),
+        KmsRecords.PathOfPartner(name: ""),
     ];
 
     public object? Prepare(string path, ReadOnlyMemory<byte> content) =>

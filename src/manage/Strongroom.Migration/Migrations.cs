@@ -71,7 +71,7 @@ public static class Migrations
         }
         catch (FormatException wrong)
         {
-            throw new RefusalException($"{path} is not a seed file of local-kms: {wrong.Message}.", null, wrong);
+            throw new RefusalException($"{path} is not a seed file of local-kms: {wrong.Message}.", remedy: null, wrong);
         }
     }
 

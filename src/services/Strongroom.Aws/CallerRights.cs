@@ -33,7 +33,7 @@ public sealed class CallerRights
         _service = service;
     }
 
-    public static CallerRights None => new(null, null, []);
+    public static CallerRights None => new(identities: null, caller: null, []);
 
     /// <summary>The request's values of condition keys. An API adds its own values before it decides.</summary>
     public Dictionary<string, string[]> Context => _context ??= CreateContext();
@@ -108,7 +108,7 @@ public sealed class CallerRights
         return _identities
             .Record.Users.Where(user => user.Account == account)
             .Select(user => (user.ToCaller(), IsAnySession: false))
-            .Concat(roles.Values.Select(role => (Sts.RoleSessions.CallerOf(role, ""), IsAnySession: true)))
+            .Concat(roles.Values.Select(role => (Sts.RoleSessions.CallerOf(role, session: ""), IsAnySession: true)))
             .Concat(namedSessions);
     }
 

@@ -28,7 +28,7 @@ internal static class ListPage
         var byKey = Comparer<T>.Create((a, b) => string.CompareOrdinal(order(a), order(b)) * direction);
         var later = all.Where(item => lastKey is null || string.CompareOrdinal(order(item), lastKey) * direction > 0);
         T[] rest = [.. later.Order(byKey).Take(count + 1)]; // One more item shows whether a next page exists.
-        return rest.Length > count ? new ListPage<T>(rest[..count], PageToken.Write(call, order(rest[count - 1]))) : new ListPage<T>(rest, null);
+        return rest.Length > count ? new ListPage<T>(rest[..count], PageToken.Write(call, order(rest[count - 1]))) : new ListPage<T>(rest, NextToken: null);
     }
 
     public static string ByTime(DateTimeOffset time, string id) => $"{time.UtcTicks:D19} {id}";

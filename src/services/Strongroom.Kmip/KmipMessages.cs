@@ -145,7 +145,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         catch (AwsException refusal)
         {
             var reason = Refusals.ReasonOf(refusal, request.Version);
-            request.Batch.Remember(request.Operation, null);
+            request.Batch.Remember(request.Operation, response: null);
             request.Peer.EndCipher();
             request.Peer.IsRefused |= reason == Reason.AuthenticationNotSuccessful;
             call.Error = refusal.Code;

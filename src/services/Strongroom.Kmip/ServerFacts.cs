@@ -23,11 +23,11 @@ public static class ServerFacts
         var types = Enum.GetValues<ObjectType>().Where(type => version < Versions.V2_0 || type != ObjectType.Template);
         Ttlv[] capabilities =
         [
-            Ttlv.Of(StreamingCapability, true),
-            Ttlv.Of(AsynchronousCapability, false),
-            Ttlv.Of(AttestationCapability, false),
-            Ttlv.Of(BatchUndoCapability, false),
-            Ttlv.Of(BatchContinueCapability, true),
+            Ttlv.Of(StreamingCapability, flag: true),
+            Ttlv.Of(AsynchronousCapability, flag: false),
+            Ttlv.Of(AttestationCapability, flag: false),
+            Ttlv.Of(BatchUndoCapability, flag: false),
+            Ttlv.Of(BatchContinueCapability, flag: true),
         ];
         return
         [

@@ -9,7 +9,7 @@ internal static class KmsErrors
 
     public static AwsException DryRun => new("DryRunOperationException", "The request would have succeeded, but the DryRun option is set.");
 
-    public static AwsException InvalidCiphertext => new("InvalidCiphertextException", "");
+    public static AwsException InvalidCiphertext => new("InvalidCiphertextException", message: "");
 
     public static AwsException IncorrectKey =>
         new("IncorrectKeyException", "The key ID in the request does not identify a CMK that can perform this operation.");

@@ -55,7 +55,7 @@ public static class KmsKeyTrial
         var none = Array.Empty<byte>();
         if (key.Spec == KmsKeySpec.Symmetric)
         {
-            var encrypted = await hsm.CallAsync<SealDataRequest, SealDataReply>(new(request, key.Id, token, none, Message, 0, false), cancel);
+            var encrypted = await hsm.CallAsync<SealDataRequest, SealDataReply>(new(request, key.Id, token, none, Message, 0, Reveal: false), cancel);
             await hsm.CallAsync<OpenDataRequest, OpenDataReply>(new(request, key.Id, token, none, encrypted.Ciphertext), cancel);
             return;
         }
@@ -65,6 +65,9 @@ public static class KmsKeyTrial
         await CallAsync(Wire.Use.Verify, signed.Data);
 
         Task<UseKeyTokenReply> CallAsync(Wire.Use use, ReadOnlyMemory<byte> signature) =>
-            hsm.CallAsync<UseKeyTokenRequest, UseKeyTokenReply>(new(request, key.Id, token, (ulong)use, algorithm, false, Message, signature), cancel);
+            hsm.CallAsync<UseKeyTokenRequest, UseKeyTokenReply>(
+                new(request, key.Id, token, (ulong)use, algorithm, IsDigest: false, Message, signature),
+                cancel
+            );
     }
 }

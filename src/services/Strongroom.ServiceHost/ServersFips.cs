@@ -27,7 +27,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
     private string? Installation { get; init; }
 
     // What this process has applied.
-    private static ServersFips Present { get; set; } = new(false, null);
+    private static ServersFips Present { get; set; } = new(IsFipsMode: false, Module: null);
 
     /// <summary>Applies the FIPS settings from the control plane. Call this before any cryptography.</summary>
     /// <exception cref="RefusalException">The module does not load.</exception>

@@ -86,9 +86,11 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
     /// Tries a function on each copy, the most complete first. The last one is <see cref="PartForm.Gone"/>, which has no lines.
     /// Sets <see cref="Failure"/> if an error has forced the use of an incomplete copy.
     /// </summary>
+    /// <param name="needsOnlyChanges">Tries the local thinned copy first. It has all changes, so it leaves no gap for this caller.</param>
     public T Read<T>(Func<TrailPart, T> read, bool needsOnlyChanges = false)
     {
-        var thinned = Existing(needsOnlyChanges ? local : null, PartForm.Changes).Select(form => (form, (GapCause?)null));
+        GapCause? noGap = null;
+        var thinned = needsOnlyChanges ? Existing(local, PartForm.Changes).Select(part => (part, noGap)) : [];
         Exception? firstError = null;
         foreach (var (part, gap) in thinned.Concat(ListForms()))
         {

@@ -71,7 +71,7 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
             return GapOf(GapCause.Deleted, since, until);
         }
 
-        return at == 0 && next.Read(FindLateStart) is { } oldest ? GapOf(GapCause.Deleted, null, oldest) : null;
+        return at == 0 && next.Read(FindLateStart) is { } oldest ? GapOf(GapCause.Deleted, since: null, oldest) : null;
     }
 
     // Returns the oldest event's time if the first line's hash is not zero, which means that earlier parts are lost.

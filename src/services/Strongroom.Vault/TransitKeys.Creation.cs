@@ -25,7 +25,7 @@ internal sealed partial class TransitKeys
         await EnsureAsync(name, type, isDerived, days);
         if (type is null && !isDerived && days == 0)
         {
-            return new VaultAnswer(StatusCodes.Status204NoContent, null);
+            return new VaultAnswer(StatusCodes.Status204NoContent, Data: null);
         }
 
         // As in Vault, an existing key with other settings causes only a warning.
@@ -33,7 +33,7 @@ internal sealed partial class TransitKeys
         var difference = FindDifference(key, type, isDerived, days);
         var warning = difference is null ? null : $"key {name.Text} already existed, and {difference}";
         return difference is null && type is null
-            ? new VaultAnswer(StatusCodes.Status204NoContent, null)
+            ? new VaultAnswer(StatusCodes.Status204NoContent, Data: null)
             : new VaultAnswer(StatusCodes.Status200OK, key) { Warning = warning };
     }
 

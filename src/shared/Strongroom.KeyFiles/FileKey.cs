@@ -108,7 +108,7 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
     {
         List<SkippedEntry> skipped = [];
         using var reader = new KeyFileReader(_ => throw new KeyFileException("it is encrypted"), skipped.Add);
-        reader.Read("", Encoding.UTF8.GetBytes(text));
+        reader.Read(path: "", Encoding.UTF8.GetBytes(text));
         return reader.Keys switch
         {
             [{ IsUnchecked: true, Obstacle: { } mismatch }] => throw new CryptographicException(mismatch),

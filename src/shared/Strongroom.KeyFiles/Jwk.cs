@@ -140,7 +140,7 @@ public static class Jwk
         try
         {
             using var rsa = RSA.Create(parameters);
-            return FileKey.Of("", rsa);
+            return FileKey.Of(label: "", rsa);
         }
         finally
         {
@@ -165,12 +165,12 @@ public static class Jwk
         };
         using var clearedOnExit = new ClearedBytes(parameters.D);
         using var ec = ECDsa.Create(parameters);
-        return FileKey.Of("", ec);
+        return FileKey.Of(label: "", ec);
     }
 
     private static FileKey Ed25519(byte[]? point, byte[] seed)
     {
-        var key = FilePassphrase.Wiping(seed, secret => FileKey.Of25519("", isEdwards: true, secret));
+        var key = FilePassphrase.Wiping(seed, secret => FileKey.Of25519(label: "", isEdwards: true, secret));
         if (point is null)
         {
             return key with { IsUnchecked = true };

@@ -25,12 +25,12 @@ internal static class QuotedPem
         while (TryFindBlock(text, out var start, out var end))
         {
             var block = text[start..end];
-            var beginsString = text[..start] is [.., '"' or '\'' or '`' or '=' or ':'];
-            if (block.Contains('\\') || beginsString)
+            var followsQuoteOrName = text[..start] is [.., '"' or '\'' or '`' or '=' or ':'];
+            if (block.Contains('\\') || followsQuoteOrName)
             {
                 Unescape(block);
-                Separate(text, start - 1);
-                Separate(text, end);
+                ReplaceWithLineFeed(text, start - 1);
+                ReplaceWithLineFeed(text, end);
             }
 
             text = text[end..];
@@ -55,8 +55,8 @@ internal static class QuotedPem
         return true;
     }
 
-    // Writes a line feed, as PemEncoding needs white space around a block. A dash belongs to another block and stays.
-    private static void Separate(Span<char> text, int at)
+    // PemEncoding needs white space around a block. A dash belongs to another block and stays.
+    private static void ReplaceWithLineFeed(Span<char> text, int at)
     {
         if (at >= 0 && at < text.Length && text[at] != '-')
         {

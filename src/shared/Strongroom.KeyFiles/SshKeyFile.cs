@@ -97,7 +97,7 @@ internal static class SshKeyFile
         }
 
         PrivateKeyFile? OpenWith(char[] form) => form is [] ? null : Open(text, new(form));
-        using var file = passphrase is null ? Open(text, null) : passphrase.TryText(OpenWith);
+        using var file = passphrase is null ? Open(text, passphrase: null) : passphrase.TryText(OpenWith);
         return file?.Key switch
         {
             RsaKey rsa => Rsa(label, [0, rsa.Modulus, rsa.Exponent, rsa.D, rsa.P, rsa.Q, rsa.DP, rsa.DQ, rsa.InverseQ]),

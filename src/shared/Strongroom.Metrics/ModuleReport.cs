@@ -25,8 +25,8 @@ public sealed record ModuleReport
     /// <summary>The references of trusted keys that could not become trusted now.</summary>
     public string[] OlderTrustedKeys { get; init; } = [];
     public StoreMemberReport[] StoreMembers { get; init; } = [];
-    public AuditReport Audit { get; init; } = new(0, 0, false, false);
-    public ApprovalReport Approvals { get; init; } = new(0, null, null, []);
+    public AuditReport Audit { get; init; } = new(0, 0, IsSkipping: false, IsRefusing: false);
+    public ApprovalReport Approvals { get; init; } = new(0, Approvers: null, AreNamed: null, []);
     public RotationReport Rotation { get; init; } = new(0, 0, 0, 0, []);
 
     /// <summary>Null unless the cluster is in FIPS mode.</summary>

@@ -111,7 +111,11 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
         if (AddressOf(listed) is not { } address)
         {
             var advertised = listed.ClientUrls.FirstOrDefault();
-            return new(name, "", advertised is null ? "it was added, but has not started yet" : $"it advertises {advertised}, which other machines can't use");
+            return new(
+                name,
+                Address: "",
+                advertised is null ? "it was added, but has not started yet" : $"it advertises {advertised}, which other machines can't use"
+            );
         }
 
         if (listed.IsLearner)

@@ -79,7 +79,7 @@ public sealed class SealedStore : IAsyncDisposable
     public static async Task CreateAsync(IStore store, ClusterKeys keys, CancellationToken cancel)
     {
         using var vault = new RecordVault(keys);
-        if ((await store.ReadAsync(new("", Limit: 1), cancel)).Records is not [])
+        if ((await store.ReadAsync(new(Prefix: "", Limit: 1), cancel)).Records is not [])
         {
             throw new StoreException("A new cluster needs an empty store, but this one has records.");
         }
@@ -164,7 +164,7 @@ public sealed class SealedStore : IAsyncDisposable
                 try
                 {
                     var opened = vault.Open(record.Path, record.Value).Opened;
-                    found.Add(new(record.Path, opened.Version, opened.Content, null));
+                    found.Add(new(record.Path, opened.Version, opened.Content, Prepared: null));
                 }
                 catch (StoreDamagedException unknown) when (unknown.InnerException is UnknownEpochException)
                 {

@@ -109,7 +109,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     public void EndLogin(LoginTicket ticket) => _home.EndLogin(ticket);
 
     /// <summary>Replaces every connection before its next call. The new one presents the client's certificate if the HSM now asks for it.</summary>
-    public void Renew() => RetireAllBut(null);
+    public void Renew() => RetireAllBut(spared: null);
 
     public async ValueTask DisposeAsync()
     {
@@ -249,7 +249,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
             _state.NoteEnd(request);
             if (request is LogoutRequest && refusal.Rv == Ckr.UserNotLoggedIn)
             {
-                ChangeLogin(null, connection);
+                ChangeLogin(ticket: null, connection);
             }
 
             throw;
@@ -278,7 +278,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
         else if (reply is LogoutReply or CloseAllSessionsReply)
         {
-            ChangeLogin(null, connection);
+            ChangeLogin(ticket: null, connection);
         }
     }
 

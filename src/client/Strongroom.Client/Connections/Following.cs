@@ -30,7 +30,7 @@ internal static class Following
             }
 
             // The open connection may use a stolen key that is no longer trusted, so confirm on a new connection.
-            newConnection = await connector.OpenWithoutTicketAsync(hsm, ClusterTrust.FromKeys(announced.Key, null), Within).InContext();
+            newConnection = await connector.OpenWithoutTicketAsync(hsm, ClusterTrust.FromKeys(announced.Key, nextClusterKeySha256: null), Within).InContext();
             var confirmed = await AskAsync(newConnection).InContext();
             if (confirmed.Key == announced.Key)
             {

@@ -48,7 +48,7 @@ internal sealed class InstanceLogin
         {
             if (_ticket == ticket)
             {
-                Change(null, at);
+                Change(ticket: null, at);
             }
         }
     }

@@ -165,8 +165,8 @@ internal sealed class KnownHsms
     {
         var address = new IPEndPoint(IPAddress.Parse(place.Address), (int)place.Port);
 
-        // Find the known HSM by its address, else by its id. A working home or configured address is kept even if
-        // the HSM reports another address, which may not be reachable from here.
+        // Prefer the working home with this id, then an HSM with this address, then one with this id.
+        // A configured address is kept, because the reported one may not be reachable from here.
         var isWorkingHome = _home is { IsDown: false } home && home.Id == place.Hsm && _all.Contains(home);
         var hsm = (isWorkingHome ? _home : null)
             ?? Array.Find(_all, known => address.Equals(known.Location.Last))

@@ -53,7 +53,7 @@ internal sealed class PendingCall<TReply>(Function function) : PendingCall
         if (continuesInline)
         {
             // The caller may hold locks that the continuation needs.
-            OwnThreads.Queue(_ => _source.TrySetException(cause), null);
+            OwnThreads.Queue(_ => _source.TrySetException(cause), state: null);
         }
         else
         {

@@ -44,7 +44,7 @@ public sealed class HsmECDiffieHellman : ECDiffieHellman
     }
 
     public override byte[] DeriveKeyMaterial(ECDiffieHellmanPublicKey otherPartyPublicKey) =>
-        DeriveKeyFromHash(otherPartyPublicKey, HashAlgorithmName.SHA256, null, null);
+        DeriveKeyFromHash(otherPartyPublicKey, HashAlgorithmName.SHA256, secretPrepend: null, secretAppend: null);
 
     public override byte[] DeriveKeyFromHash(
         ECDiffieHellmanPublicKey otherPartyPublicKey,

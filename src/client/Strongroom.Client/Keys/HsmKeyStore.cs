@@ -117,7 +117,10 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
             "GetOrCreate",
             label,
             () => _labelled.GetOrCreateAsync(KeyTemplate.ECDsa(label, curve), cancel),
-            async key => RequireShape(await ECDsaAsync(key).InContext(), key, CurveText(curve), ec => CurveText(ec.ExportParameters(false).Curve)),
+            async key =>
+                RequireShape(await ECDsaAsync(key).InContext(), key, CurveText(curve), ec =>
+                    CurveText(ec.ExportParameters(includePrivateParameters: false).Curve)
+                ),
             cancel
         );
 
@@ -128,7 +131,10 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
             "GetOrCreate",
             label,
             () => _labelled.GetOrCreateAsync(KeyTemplate.ECDiffieHellman(label, curve), cancel),
-            async key => RequireShape(await ECDiffieHellmanAsync(key).InContext(), key, CurveText(curve), ec => CurveText(ec.ExportParameters(false).Curve)),
+            async key =>
+                RequireShape(await ECDiffieHellmanAsync(key).InContext(), key, CurveText(curve), ec =>
+                    CurveText(ec.ExportParameters(includePrivateParameters: false).Curve)
+                ),
             cancel
         );
 
@@ -139,7 +145,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
 
     /// <summary>Returns all keys that the user owns or that are shared with it. Public keys are not included.</summary>
     public Task<IReadOnlyList<HsmKeyDescription>> ListAsync(CancellationToken cancel = default) =>
-        CallAsync("List", null, () => _labelled.ListAsync(cancel), cancel);
+        CallAsync("List", label: null, () => _labelled.ListAsync(cancel), cancel);
 
     /// <summary>Deletes one of the user's own keys, with its public key and its certificate. Keys of other kinds with this label stay.</summary>
     /// <exception cref="KeyNotFoundException">The user has no such key.</exception>
@@ -171,7 +177,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     }
 
     /// <summary>Succeeds if an HSM serves and the user is logged in. It leaves no entry in the audit log.</summary>
-    public Task CheckAsync(CancellationToken cancel = default) => CallAsync("Check", null, () => _login.GetSettingsAsync(cancel), cancel);
+    public Task CheckAsync(CancellationToken cancel = default) => CallAsync("Check", label: null, () => _login.GetSettingsAsync(cancel), cancel);
 
     /// <summary>Logs out. The keys of this key store stop working. Further calls do nothing.</summary>
     public ValueTask DisposeAsync() => new(OwnThreads.CallAsync(EndAsync));

@@ -66,7 +66,7 @@ internal sealed class KeyCreation(StandingLogin login)
             var handles = await login.AskAsync(session => GenerateUnusableAsync(session, template), cancel).InContext();
             if (await CountOwnKeysAsync(template, CancellationToken.None).InContext() == 1)
             {
-                await login.DoAsync(session => session.SetAttributesAsync(handles[0], template.Permitting(true)), CancellationToken.None).InContext();
+                await login.DoAsync(session => session.SetAttributesAsync(handles[0], template.Permitting(isUsable: true)), CancellationToken.None).InContext();
                 return handles[0];
             }
 

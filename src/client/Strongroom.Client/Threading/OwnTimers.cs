@@ -50,7 +50,7 @@ internal sealed class OwnTimers : TimeProvider
         if (!_isWatched)
         {
             _isWatched = true;
-            OwnThreads.Queue(_ => Watch(), null);
+            OwnThreads.Queue(_ => Watch(), state: null);
         }
         else if (due < _nextDue)
         {

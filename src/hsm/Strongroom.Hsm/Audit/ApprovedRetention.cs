@@ -3,7 +3,7 @@ namespace Strongroom.Hsm.Audit;
 /// <summary>Follows the retention in the cluster's record. Under a quorum, an edit of hsm.json can't make the log keep less. Thread-safe.</summary>
 internal sealed class ApprovedRetention(ClusterView state)
 {
-    private volatile Parsed _last = new(null, AuditRetention.Default);
+    private volatile Parsed _last = new(Records: null, AuditRetention.Default);
 
     /// <summary>Returns the retention that admins have approved. Null if the cluster needs no approvals.</summary>
     public AuditRetention? Find()

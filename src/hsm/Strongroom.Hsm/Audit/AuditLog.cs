@@ -35,7 +35,7 @@ public sealed class AuditLog : IAsyncDisposable
         _options = options;
         _directory = directory;
         _damage = new LogDamage(options.Notice);
-        _passed = options.Passed ?? new PassedTime(null, options.Clock, BootClock.System);
+        _passed = options.Passed ?? new PassedTime(path: null, options.Clock, BootClock.System);
         var storedHead = keeper.Newest;
         var recovery = LogRecovery.Read(options.Directory, storedHead);
         if (!recovery.StoppedCleanly)

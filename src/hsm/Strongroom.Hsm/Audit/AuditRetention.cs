@@ -9,7 +9,7 @@ internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long 
 
     private const long MiB = 1 << 20;
 
-    public static AuditRetention Default { get; } = new(null, null, 8192 * MiB, 32 * MiB);
+    public static AuditRetention Default { get; } = new(Keep: null, WhenFull: null, 8192 * MiB, 32 * MiB);
 
     /// <summary>Parses the member "audit" of hsm.json. Missing values get their defaults.</summary>
     public static AuditRetention Of(JsonNode? audit) =>

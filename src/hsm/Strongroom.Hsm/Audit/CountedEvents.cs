@@ -94,7 +94,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
             return false;
         }
 
-        // Wrong passwords can lock an existing user, so they are logged while the log still has room for logins.
+        // Wrong passwords can lock an existing user, so they have their own daily allowance, if the log has room for logins.
         if (e.Result == Rv.PinIncorrect && !string.IsNullOrEmpty(e.TargetUser))
         {
             return !room.HasRoomForLogin(isAdmin: false) || !_wrongPasswords.TryTake();

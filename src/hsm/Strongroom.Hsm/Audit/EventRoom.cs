@@ -13,7 +13,7 @@ public sealed class EventRoom : IDisposable
     }
 
     /// <summary>For a request that may run without space in the log.</summary>
-    public static EventRoom Unneeded { get; } = new(null, 0);
+    public static EventRoom Unneeded { get; } = new(writer: null, 0);
 
     public void Dispose() => _writer?.Release(_textBytes);
 }

@@ -17,7 +17,7 @@ internal sealed record LogRecovery(
 )
 {
     /// <summary>There is no log.</summary>
-    public static LogRecovery Nothing { get; } = new(0, 0, 1, 0, RecordLayout.Origin, true, 0, Guid.Empty, false);
+    public static LogRecovery Nothing { get; } = new(0, 0, 1, 0, RecordLayout.Origin, StoppedCleanly: true, 0, Guid.Empty, HasStoredHead: false);
 
     /// <summary>Finds the end of the existing log, and whether it contains the head in the cluster's store.</summary>
     public static LogRecovery Read(string directory, AuditHead? stored)

@@ -12,7 +12,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
     // All fields below are guarded by Gate.
     private byte[] _buffer = NewBuffer();
     private int _length;
-    private readonly AuditSubject _hsm = new("", Role.None, default, ""); // a subject stores its number, so two logs can't share one
+    private readonly AuditSubject _hsm = new(user: "", Role.None, default, address: ""); // a subject stores its number, so two logs can't share one
     private object _segmentMark = new(); // changes with each segment, so that a subject knows whether it is already defined in the open segment
     private uint _subjects;
     private ulong _sequence = lastSequence;

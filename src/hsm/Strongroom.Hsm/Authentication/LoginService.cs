@@ -208,7 +208,7 @@ internal sealed partial class LoginService(
             KeyServices.None,
             keeps: null,
             cancel,
-            records: generation => logins.RecordsOfPinChange(caller, NumberOfPinChange(caller, request, oldPin, newPin), null, generation)
+            records: generation => logins.RecordsOfPinChange(caller, NumberOfPinChange(caller, request, oldPin, newPin), login: null, generation)
         );
         return changed.WithoutValue();
     }

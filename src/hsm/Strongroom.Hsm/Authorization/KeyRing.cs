@@ -154,14 +154,14 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return Refusals.QuorumKeyNotCopied;
         }
 
-        return item.Value.IsKey ? Lease(item.Value, caller, null) : new KeyLease(item.Value, null, null);
+        return item.Value.IsKey ? Lease(item.Value, caller, approval: null) : new KeyLease(item.Value, material: null, approval: null);
     }
 
     /// <summary>Returns a key whose secret components the caller may read, because it is not sensitive and is extractable.</summary>
     public Outcome<KeyLease> Reveal(HsmObject item, CallingInstance caller)
     {
         bool readable = logins.Current(caller) is { } login && Standings.Of(login, item) == Standing.Owner && OwnerMayRead(item);
-        return readable ? Lease(item, caller, null) : Refusals.Secret;
+        return readable ? Lease(item, caller, approval: null) : Refusals.Secret;
     }
 
     /// <summary>Whether the owner of a key may read its secret values.</summary>
@@ -170,7 +170,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     /// <summary>Returns the public key of a key that the caller can see. It may have to be computed from the private key.</summary>
     public Outcome<ReadOnlyMemory<byte>> PublicHalf(HsmObject item, CallingInstance caller, AttributeType type)
     {
-        Outcome<KeyLease> lease = Lease(item, caller, null);
+        Outcome<KeyLease> lease = Lease(item, caller, approval: null);
         if (!lease.IsOk)
         {
             return lease.Cause;

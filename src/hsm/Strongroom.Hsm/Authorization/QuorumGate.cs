@@ -30,7 +30,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         }
 
         QuorumService service = Permissions.ServiceOf(permission);
-        Outcome passed = Pass(caller, login, service, null, judgeOnly: false, out TakenApproval? approval, operation);
+        Outcome passed = Pass(caller, login, service, key: null, judgeOnly: false, out TakenApproval? approval, operation);
         if (passed.IsOk)
         {
             return new Mandate(view => Refuse(view, login!, service, ObjectHandle.None, approval?.Token), cause => approval?.End(cause));
@@ -135,7 +135,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     /// Returns the permission to change the user's own credentials, which needs no approvals. A login with a <see cref="FormerPassword"/> is refused.
     /// Otherwise the holder of a replaced password could keep the account, and lock out the holder of the new one.
     /// </summary>
-    public Mandate Admit(Login proven) => new(view => Refuse(view, proven, QuorumService.None, ObjectHandle.None, null) ?? RefuseOwnChange(proven));
+    public Mandate Admit(Login proven) => new(view => Refuse(view, proven, QuorumService.None, ObjectHandle.None, token: null) ?? RefuseOwnChange(proven));
 
     /// <summary>Makes a change if the caller is permitted to, and reports the result to the approval that was taken for it.</summary>
     public async ValueTask<Outcome> RunAsync(
@@ -353,7 +353,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     }
 
     private Mandate BindToLogin(Login login, Mandate requested) =>
-        new(view => Refuse(view, login, QuorumService.None, ObjectHandle.None, null) ?? requested.Refuse(view), use: requested.UseUp);
+        new(view => Refuse(view, login, QuorumService.None, ObjectHandle.None, token: null) ?? requested.Refuse(view), use: requested.UseUp);
 
     // Checks at commit time that a permission is still valid. view.Version makes the commit depend on a record.
     private Cause? Refuse(ISealedView view, Login login, QuorumService service, ObjectHandle handle, QuorumToken? token)

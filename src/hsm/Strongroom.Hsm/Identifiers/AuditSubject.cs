@@ -8,7 +8,7 @@ namespace Strongroom.Hsm.Identifiers;
 /// <param name="role">None if nobody is logged in.</param>
 public sealed class AuditSubject(string user, Role role, InstanceKey instance, string address)
 {
-    public static AuditSubject Hsm { get; } = new("", Role.None, default, "");
+    public static AuditSubject Hsm { get; } = new(user: "", Role.None, default, address: "");
 
     public string User { get; } = user;
 

@@ -26,7 +26,7 @@ internal sealed class NewObject : IDisposable
     public static Outcome<NewObject> WithoutKey(CheckedTemplate template)
     {
         Cause? refusal = template.Class == ObjectClass.Certificate ? AddCertificateAttributes(template) : null;
-        return refusal is null ? new NewObject(DraftOf(template), null) : refusal;
+        return refusal is null ? new NewObject(DraftOf(template), material: null) : refusal;
     }
 
     /// <summary>Creates an imported key. Takes ownership of the material, even if it refuses.</summary>

@@ -34,7 +34,7 @@ internal static class PostQuantumImport
         if (objectClass == ObjectClass.PublicKey)
         {
             return set.Value.IsPublicKey(value)
-                ? new PostQuantumKey(ObjectClass.PublicKey, set.Value, value.ToArray(), null)
+                ? new PostQuantumKey(ObjectClass.PublicKey, set.Value, value.ToArray(), secret: null)
                 : KeyRefusals.ComponentInvalid.On(AttributeType.Value);
         }
 

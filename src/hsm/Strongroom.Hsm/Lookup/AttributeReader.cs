@@ -84,7 +84,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
     {
         if ((ulong)type == Pkcs11.Cka.SrOwned) // a vendor attribute: whether the caller owns the object
         {
-            return new(type, Rv.Ok, new[] { standing == Standing.Owner ? (byte)1 : (byte)0 }, null);
+            return new(type, Rv.Ok, new[] { standing == Standing.Owner ? (byte)1 : (byte)0 }, Nested: null);
         }
 
         bool isHidden = standing == Standing.Admin && !item.IsKey && !NamingAttributes.Contains(type);
@@ -106,7 +106,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
         if (type == AttributeType.PublicKeyInfo && item.KeyType is not null)
         {
             Outcome<ReadOnlyMemory<byte>> info = ring.PublicHalf(item, caller, type);
-            return info.IsOk ? new AttributeReading(type, Rv.Ok, info.Value, null) : Refuse(type, info.Rv);
+            return info.IsOk ? new AttributeReading(type, Rv.Ok, info.Value, Nested: null) : Refuse(type, info.Rv);
         }
 
         if (!OpenAttributes.TryRead(item, type, out ReadOnlyMemory<byte> value))
@@ -116,7 +116,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
 
         return AttributeKinds.Find(type)!.Kind == ValueKind.Template
             ? new AttributeReading(type, Rv.Ok, null, OpenAttributes.Members(value.Span))
-            : new AttributeReading(type, Rv.Ok, value, null);
+            : new AttributeReading(type, Rv.Ok, value, Nested: null);
     }
 
     private AttributeReading ReadSecret(CallingInstance caller, HsmObject item, AttributeType type)
@@ -138,8 +138,8 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
 
         byte[] value = GC.AllocateUninitializedArray<byte>(output.Written.Length, pinned: true);
         output.Written.CopyTo(value);
-        return new AttributeReading(type, Rv.Ok, value, null) { IsSecret = true };
+        return new AttributeReading(type, Rv.Ok, value, Nested: null) { IsSecret = true };
     }
 
-    private static AttributeReading Refuse(AttributeType type, Rv rv) => new(type, rv, null, null);
+    private static AttributeReading Refuse(AttributeType type, Rv rv) => new(type, rv, null, Nested: null);
 }

@@ -110,7 +110,7 @@ internal sealed class TokenObjects
             InUse.Destroying(item);
             _byHandle.TryRemove(handle, out _);
             _byModulus.Remove(item);
-            ReplaceTrusted(item, null);
+            ReplaceTrusted(item, item: null);
             foreach (Viewer viewer in Viewer.Of(item))
             {
                 _indexes.GetValueOrDefault(viewer)?.Remove(item);

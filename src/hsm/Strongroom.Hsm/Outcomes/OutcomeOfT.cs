@@ -26,7 +26,7 @@ public readonly record struct Outcome<T>
     /// <exception cref="InvalidOperationException">The operation was refused.</exception>
     public T Value => Cause is null ? _value : throw new InvalidOperationException($"There is no value: {Cause}");
 
-    public static implicit operator Outcome<T>(T value) => new(value, null);
+    public static implicit operator Outcome<T>(T value) => new(value, cause: null);
 
     public static implicit operator Outcome<T>(Cause cause) => new(default!, cause);
 

@@ -107,7 +107,7 @@ public sealed class ApprovalRequests
         }
 
         string id = $"{RandomNumber.Draw():x16}{RandomNumber.Draw():x16}";
-        var wanted = new RequestRecord(id, 0, Now + Day, service, question, "", [.. lines], [.. new ulong[lines.Length]], []);
+        var wanted = new RequestRecord(id, 0, Now + Day, service, question, Answer: "", [.. lines], [.. new ulong[lines.Length]], []);
         Outcome<RequestInfo> opened = await _committer.TryAsync(view => Propose(view, wanted), cancel);
         if (opened.IsOk && opened.Value.Id == id) // another id: an equal request was opened meanwhile
         {

@@ -128,7 +128,7 @@ public sealed class AuditRequests
         Outcome permitted = _logins.WhyNotResumed(login) ?? Permissions.Check(login, Permission.ReadAudit);
         if (!permitted.IsOk || !answer.IsEmpty) // a permitted query is logged later, with its answer
         {
-            var reader = new AuditSubject(login.Name, login.Role, instance, "");
+            var reader = new AuditSubject(login.Name, login.Role, instance, address: "");
             string detail = permitted.IsOk ? ReaderReceipt.TextOf(answer.Span) : ReaderReceipt.Source;
             await _journal.RecordAsync(Events.AuditRead.Of(reader, permitted.Rv, detail));
         }

@@ -231,7 +231,7 @@ public sealed partial class KeyTokenRequests
         ReadOnlyMemory<byte> signature,
         IBufferWriter<byte> output
     ) =>
-        UseToken<bool>(caller, new TokenUse(AuditOperation.UseKeyToken, use, KeyAlgorithm.NameOf(algorithm)), call, token, null, key =>
+        UseToken<bool>(caller, new TokenUse(AuditOperation.UseKeyToken, use, KeyAlgorithm.NameOf(algorithm)), call, token, usage: null, key =>
             {
                 if (KeyAlgorithm.Find(algorithm, key, use) is not { } found)
                 {

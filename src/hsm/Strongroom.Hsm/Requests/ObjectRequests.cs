@@ -58,7 +58,10 @@ public sealed class ObjectRequests
         ObjectHandle source,
         RawAttribute[] template,
         CancellationToken cancel
-    ) => _creations.MakeAsync(caller, session, Events.CopyObject, null, source, () => _maker.CopyAsync(caller, session, creation, source, template, cancel));
+    ) =>
+        _creations.MakeAsync(caller, session, Events.CopyObject, mechanism: null, source, () =>
+            _maker.CopyAsync(caller, session, creation, source, template, cancel)
+        );
 
     /// <summary>Stops a request from storing token objects.</summary>
     /// <returns>The object that it has already created, or the private key of the pair. <see cref="ObjectHandle.None"/> if there is none.</returns>
@@ -162,7 +165,7 @@ public sealed class ObjectRequests
         return program.IsOk ? _search.Search(caller, program.Value, after, skip, limit, count, types) : program.Cause;
     }
 
-    internal Histogram ReadLatencies() => _finds.Read("strongroom_find_seconds", "");
+    internal Histogram ReadLatencies() => _finds.Read("strongroom_find_seconds", labels: "");
 
     private static string Describe(Template template) => string.Join(' ', template.Types.Select(type => Describe(template, type)));
 

@@ -57,7 +57,7 @@ public sealed class QuorumRequests
         Outcome<ReadOnlyMemory<byte>> done = service switch
         {
             QuorumService.KeyUsage or QuorumService.KeyManagement => _ring.Approvable(key, caller).Then(found => _gate.Generate(caller, service, found)),
-            QuorumService.User or QuorumService.Quorum or QuorumService.Cluster => _gate.Generate(caller, service, null),
+            QuorumService.User or QuorumService.Quorum or QuorumService.Cluster => _gate.Generate(caller, service, key: null),
             _ => Refusals.QuorumServiceWrong,
         };
         _journal.Management(caller, Events.GetToken.Of(who, done.Rv, key, service.ToString()));

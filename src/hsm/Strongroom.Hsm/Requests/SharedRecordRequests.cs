@@ -63,7 +63,7 @@ public sealed class SharedRecordRequests
         if (done.Cause == Refusals.QuorumNeeded && unapproved is not null)
         {
             // Only the opening of the request is logged, because the servers repeat an edit until it is approved.
-            Outcome<RequestInfo> opened = await _requests.OpenAsync(unapproved, "", QuorumService.Cluster, cancel);
+            Outcome<RequestInfo> opened = await _requests.OpenAsync(unapproved, question: "", QuorumService.Cluster, cancel);
             return opened.IsOk ? AdminRefusals.RequestWaits(opened.Value.Number, unapproved, opened.Value.Missing) : opened.Cause;
         }
 

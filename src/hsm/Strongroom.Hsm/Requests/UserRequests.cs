@@ -45,7 +45,7 @@ public sealed class UserRequests
 
     /// <summary>Sets the first admin's password. This needs the one-time code that was shown when the cluster was created.</summary>
     public async ValueTask<Outcome> ActivateAsync(CallingInstance caller, ReadOnlyMemory<byte> code, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
-        LogUser(caller, caller.Subject, Events.Activate, null, Role.None, await _accounts.ActivateAsync(code, password, cancel));
+        LogUser(caller, caller.Subject, Events.Activate, user: null, Role.None, await _accounts.ActivateAsync(code, password, cancel));
 
     public async ValueTask<Outcome> CreateAsync(CallingInstance caller, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel)
     {

@@ -21,7 +21,7 @@ internal sealed class SessionObjects(Tally tally)
     public HsmObject? Find(ObjectHandle handle) => _byHandle.GetValueOrDefault(handle);
 
     /// <summary>Reserves room for new objects. Use it with <see cref="AddReserved"/>, or return it with <see cref="Release"/>.</summary>
-    /// <returns>False if they would exceed the limit of this instance, or that of all instances together.</returns>
+    /// <returns>False if they would exceed the HSM's limit or this instance's. The instance's limit ignores other reservations.</returns>
     public bool TryReserve(int count) => count == 0 || (Count + count <= SessionLimits.ObjectsPerInstance && tally.TryAdd(count));
 
     public void Release(int count) => tally.Subtract(count);
@@ -29,7 +29,7 @@ internal sealed class SessionObjects(Tally tally)
     public void AddReserved(HsmObject item)
     {
         _byHandle[item.Handle] = item;
-        Index.Put(null, item);
+        Index.Put(old: null, item);
     }
 
     /// <summary>Adds a new object, or a new version of an object.</summary>

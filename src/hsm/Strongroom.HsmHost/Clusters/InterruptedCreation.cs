@@ -25,7 +25,7 @@ internal sealed class InterruptedCreation(StateDirectory state, RootKey root)
         try
         {
             await using var store = await location.OpenAsync(cancel);
-            var page = await store.ReadAsync(new("", Limit: MaxRecords), cancel); // A creation fits on one page.
+            var page = await store.ReadAsync(new(Prefix: "", Limit: MaxRecords), cancel); // A creation fits on one page.
             if (page is not { Next: null, Records: { } records } || (records.Count > 0 && !await IsOwnAndUnusedAsync(records, cluster, cancel)))
             {
                 return false;

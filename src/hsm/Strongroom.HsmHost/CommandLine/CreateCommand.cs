@@ -119,6 +119,8 @@ internal static class CreateCommand
 
         using var backup = BackupReader.Open(path);
         var shares = RootOfTrustKind.Shares.Name();
-        return backup.Header.RootOfTrust == shares ? new RootFile(1, shares, ShareSlot.Decode(backup.Opener), null, null, null, []) : null;
+        return backup.Header.RootOfTrust == shares
+            ? new RootFile(1, shares, ShareSlot.Decode(backup.Opener), Tpm: null, Passphrase: null, SealedKey: null, [])
+            : null;
     }
 }

@@ -15,19 +15,19 @@ internal sealed class TrailFunctions(RunningHsm running)
     {
         if (running is not { State: HsmState.Active, Cluster: { } cluster, Identity: { } identity })
         {
-            return new(NotServing(), default, "");
+            return new(NotServing(), default, Head: "");
         }
 
         var added = await cluster.Module.TrailAnchors.AddAsync(request.Log, request.Machine, request.Mark.ToArray(), cancel);
         if (!added.IsOk)
         {
-            return new(added.Cause.Text, default, "");
+            return new(added.Cause.Text, default, Head: "");
         }
 
         var anchor = added.Value;
         var id = cluster.Identity.Cluster.Value;
         var signature = identity.AuditSigner.Sign(AuditHead.SignedBytes(id, anchor.Log, 0, anchor.Sequence, anchor.Chain, anchor.Time));
-        return new("", anchor.Previous.ToArray(), new AuditHead(id, anchor.Log, 0, anchor.Sequence, anchor.Chain, anchor.Time, signature).ToJson());
+        return new(Cause: "", anchor.Previous.ToArray(), new AuditHead(id, anchor.Log, 0, anchor.Sequence, anchor.Chain, anchor.Time, signature).ToJson());
     }
 
     public async Task<ListTrailsReply> ListAsync(CancellationToken cancel)

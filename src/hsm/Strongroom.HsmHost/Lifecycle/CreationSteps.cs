@@ -113,14 +113,14 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                     nextKey: null,
                     running.Identity!,
                     clock.GetUtcNow(),
-                    (certificate, anchor, _) => cluster.Module.Membership.ReplaceCertificateAsync(null, certificate, anchor, null, cancel)
+                    (certificate, anchor, _) => cluster.Module.Membership.ReplaceCertificateAsync(mandate: null, certificate, anchor, nextKey: null, cancel)
                 );
                 if (!installed.IsOk)
                 {
                     throw new NotNowException(installed.Cause.ToString());
                 }
 
-                await cluster.Module.Audit.RecordAsync(AuditOperation.InitializeCluster, null);
+                await cluster.Module.Audit.RecordAsync(AuditOperation.InitializeCluster, detail: null);
                 running.Serve(cluster, running.Root!);
             },
             cancel

@@ -28,7 +28,7 @@ internal sealed class RootOfTrustSteps(
     /// <inheritdoc cref="SetAsync(SetRootOfTrustRequest, CancellationToken)"/>
     public Task<SetRootOfTrustReply?> SetAsync(SetExternalRootRequest request, CancellationToken cancel) =>
         SetAsync(
-            new(request.RootOfTrust, request.ShareSet, null, null, request.Passphrase, request.Shares, default, request.NewShares),
+            new(request.RootOfTrust, request.ShareSet, Tpm: null, Pcrs: null, request.Passphrase, request.Shares, default, request.NewShares),
             (request.Key, request.VariablesFile),
             cancel
         );
@@ -44,8 +44,12 @@ internal sealed class RootOfTrustSteps(
 
         if (present.Statement != ShareSet.Parse(shareSet, "the job's set").Statement)
         {
-            _ = await SetAsync(new SetRootOfTrustRequest(trust.Name, shareSet, null, null, default, default, default, default), default, cancel, isOfJob: true)
-                ?? throw new NotNowException("its root of trust does not open its root key");
+            _ = await SetAsync(
+                new SetRootOfTrustRequest(trust.Name, shareSet, Tpm: null, Pcrs: null, default, default, default, default),
+                default,
+                cancel,
+                isOfJob: true
+            ) ?? throw new NotNowException("its root of trust does not open its root key");
         }
     }
 

@@ -57,7 +57,7 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
 
         Member StoredOrFormer(string hsm, byte[] identityKey) =>
             stored.FirstOrDefault(member => member.Hsm == hsm && member.IdentityKey.Span.SequenceEqual(identityKey))
-            ?? new Member(hsm, identityKey, default, "", 0, "", default);
+            ?? new Member(hsm, identityKey, default, Address: "", 0, Zone: "", default);
 
         bool IsEndorsed(Member member) =>
             trusted.TryGetValue(member.AdmittedBy, out var sponsor)

@@ -41,7 +41,7 @@ internal sealed class MetricsCollector(StateDirectory directory, ListenerCounter
             new($"strongroom_info{{version=\"{Product.Version}\"}}", 1, IsGauge: true),
             IsUp((HsmState)report.State),
             LastBackup(),
-            .. HostReadings.Expiries(Vouching.ExpiriesOf(cluster?.Identity, null, cluster?.Module), clock.GetUtcNow()),
+            .. HostReadings.Expiries(Vouching.ExpiriesOf(cluster?.Identity, identity: null, cluster?.Module), clock.GetUtcNow()),
             .. HostReadings.Fullness(disks, report.FullDisks),
             .. cluster?.Module.ReadCounters() ?? [],
             .. listener.Read(),

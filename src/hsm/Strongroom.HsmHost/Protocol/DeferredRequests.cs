@@ -49,7 +49,7 @@ internal sealed class DeferredRequests(
         frame.CopyTo(copy);
         // A request with a slow key needs no Task.Run, because it moves to the compute pool by itself.
         _ = slowKey is null
-            ? Task.Run(() => ServeAsync(function, copy, units, replyBytes, null), CancellationToken.None)
+            ? Task.Run(() => ServeAsync(function, copy, units, replyBytes, slowKey: null), CancellationToken.None)
             : ServeAsync(function, copy, units, replyBytes, slowKey);
         return true;
     }

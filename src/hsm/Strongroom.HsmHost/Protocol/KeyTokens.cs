@@ -141,7 +141,7 @@ internal static class KeyTokens
 
         var renewed = exchange.Module.KeyTokens.Renew(exchange.Caller, tokens);
         return renewed.Map(outcomes => new RenewKeyTokensReply([
-            .. outcomes.Select(token => token.IsOk ? new WireRenewedToken(token.Value, "") : new WireRenewedToken(default, token.Cause.ToString())),
+            .. outcomes.Select(token => token.IsOk ? new WireRenewedToken(token.Value, Cause: "") : new WireRenewedToken(default, token.Cause.ToString())),
         ]));
     }
 

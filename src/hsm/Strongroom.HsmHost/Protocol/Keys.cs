@@ -67,7 +67,7 @@ internal static class Keys
                 return new GenerateUniqueKeyReply(made.Value.Value);
             }
 
-            return made.Cause == Refusals.LabelInUse ? new GenerateUniqueKeyReply(null) : made.Cause;
+            return made.Cause == Refusals.LabelInUse ? new GenerateUniqueKeyReply(Handle: null) : made.Cause;
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
         {

@@ -81,7 +81,10 @@ internal abstract class ServedFunction
     public static ServedFunction Deferred<TRequest, TReply>(Func<Exchange, TRequest, CancellationToken, ValueTask<Outcome>> handler)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : struct, IWireFields<TReply> =>
-        new DeferredFunction<TRequest, TReply>(async (exchange, request, cancel) => (await handler(exchange, request, cancel)).With(default(TReply)), null);
+        new DeferredFunction<TRequest, TReply>(
+            async (exchange, request, cancel) => (await handler(exchange, request, cancel)).With(default(TReply)),
+            generatesRsa: null
+        );
 
     // Reserves space in the audit log before a handler runs, because handlers log afterwards. Null if the log is full.
     private EventRoom? ReserveRoom(Exchange exchange, int textBytes = 0) =>

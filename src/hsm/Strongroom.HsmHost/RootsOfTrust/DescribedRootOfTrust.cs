@@ -126,7 +126,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
         if (Kind == RootOfTrustKind.Tpm2)
         {
-            return Open(null) ?? throw new TpmException($"the TPM's secret does not open {RootFile.Item}: the file was changed");
+            return Open(passphraseKey: null) ?? throw new TpmException($"the TPM's secret does not open {RootFile.Item}: the file was changed");
         }
 
         // Throws if the TPM refuses. No unseal would show that: a stored passphrase is sent only if it opens the key.

@@ -59,7 +59,7 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
 
         if (!kind.HasTpm())
         {
-            return new(kind, set, null, []) { External = key };
+            return new(kind, set, Device: null, []) { External = key };
         }
 
         device ??= existing?.Tpm?.Device ?? TpmConnection.DefaultDevice;

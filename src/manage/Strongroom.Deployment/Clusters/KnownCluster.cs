@@ -26,7 +26,17 @@ internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[]
             var anchor = files.ReadTrustAnchor() ?? "";
             if (places.Length > 0 && certificate.Length > 0)
             {
-                return new(new("", "", "", "", ClusterCertificate: certificate, TrustAnchor: anchor), places);
+                return new(
+                    new(
+                        ClusterCsr: "",
+                        HsmCertificate: "",
+                        OwnerHardwareCertificate: "",
+                        ManufacturerHardwareCertificate: "",
+                        ClusterCertificate: certificate,
+                        TrustAnchor: anchor
+                    ),
+                    places
+                );
             }
         }
 

@@ -79,7 +79,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         var trouble = await FindTroubleAsync(options, AskVersionAndProbeAsync, AnswerWithin, cancel);
         if (trouble is NoTrouble)
         {
-            return new(place.Hsm, CloudHsmState.Active, "", place.Address, place.Zone)
+            return new(place.Hsm, CloudHsmState.Active, Cause: "", place.Address, place.Zone)
             {
                 Version = info?.Version,
                 RootOfTrust = info?.RootOfTrust,

@@ -64,7 +64,7 @@ internal sealed class ForeignKmsKey(KeyUse use) : IExternalKey
         var keyId = Required(KeyId);
         var secret = Required(Secret);
         var caFile = variables.TryGetValue(Authorities, out var file) ? use.RequireVisible(file) : null;
-        return new(url, region, keyId, secret, null, caFile);
+        return new(url, region, keyId, secret, SessionToken: null, caFile);
 
         string Required(string name) => variables.GetValueOrDefault(name) ?? throw new RefusalException($"{name} is missing.", Remedy);
     }

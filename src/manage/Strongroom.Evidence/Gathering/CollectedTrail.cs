@@ -91,7 +91,7 @@ internal sealed record CollectedTrail(
     {
         if (verdict.Break is not null)
         {
-            return new([.. verdict.Servers], null, null);
+            return new([.. verdict.Servers], Oldest: null, Newest: null);
         }
 
         var newest = TrailSearch.All.ReadNewest(log, 1, CancellationToken.None).FirstOrDefault();

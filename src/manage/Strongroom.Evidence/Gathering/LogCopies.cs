@@ -32,16 +32,16 @@ internal static class LogCopies
             await using var client = hsm.Connect(admin);
             try
             {
-                ends.Add((id, false, await DownloadAsync(new AuditSource(client), FolderOf(id, false), cancel)));
+                ends.Add((id, false, await DownloadAsync(new AuditSource(client), FolderOf(id, isRestoreTest: false), cancel)));
             }
             catch (Exception error) when (error is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
             {
                 gaps.Add($"The log of {id} could not be read: {error.Message}");
-                Directory.Delete(FolderOf(id, false), recursive: true);
+                Directory.Delete(FolderOf(id, isRestoreTest: false), recursive: true);
             }
         }
 
-        var firstSent = ends.ToDictionary(end => end.Hsm, end => (uint?)LogFiles.Segments(FolderOf(end.Hsm, false))[0].Number);
+        var firstSent = ends.ToDictionary(end => end.Hsm, end => (uint?)LogFiles.Segments(FolderOf(end.Hsm, isRestoreTest: false))[0].Number);
 
         // The newest copy of a segment is the most complete one. So the HSMs' own segments come first, and then the newest export.
         foreach (var log in stored.OrderByDescending(log => log.End?.Sequence ?? ulong.MaxValue))

@@ -123,7 +123,7 @@ internal sealed record PresentState
 
     private static async Task<ObservedHsm> ObserveAsync(HsmClient admin, WireHsmPlace place, List<string> gaps, TimeProvider time, CancellationToken cancel)
     {
-        var silent = new ObservedHsm(place, null, 0);
+        var silent = new ObservedHsm(place, Info: null, 0);
         await using var client = silent.Connect(admin);
         try
         {

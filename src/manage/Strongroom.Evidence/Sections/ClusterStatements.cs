@@ -44,7 +44,7 @@ internal static class ClusterStatements
             state.RequiresClientCertificates ? "Clients need a certificate." : "Clients do not need a certificate.",
             EvidenceStatement.Observed,
             new JsonObject { ["client_certificates"] = state.RequiresClientCertificates },
-            LastChange(AuditOperation.SetMtlsEnforcement, "")
+            LastChange(AuditOperation.SetMtlsEnforcement, detail: "")
         );
         foreach (var (name, value) in state.Settings)
         {

@@ -42,7 +42,7 @@ internal sealed partial class LogCoverage(LogHistory history)
         if (first is { Sequence: > 1 } && (_period.Since is null || first.Time > _period.Since))
         {
             var cause = first.Time <= history.ExpiredBefore ? GapCause.Expired : GapCause.Deleted;
-            yield return Missing(log.Hsm, cause, $"The entries of {log.Hsm} before {Period.Text(first.Time)} were deleted", null, first.Time);
+            yield return Missing(log.Hsm, cause, $"The entries of {log.Hsm} before {Period.Text(first.Time)} were deleted", since: null, first.Time);
         }
 
         foreach (var hole in log.Report.Holes.Where(range => Overlaps(range.Before?.Time, range.After.Time)))

@@ -35,7 +35,7 @@ internal static class UserStatements
 
         var undeleted = created.Keys.Union(existing.Keys);
         WireUser? Present(TargetUser user) => existing.TryGetValue(user, out var now) ? now : null;
-        tenures.AddRange(undeleted.Select(user => new Tenure(user, created.GetValueOrDefault(user), null, Present(user))));
+        tenures.AddRange(undeleted.Select(user => new Tenure(user, created.GetValueOrDefault(user), Deletion: null, Present(user))));
         bool IsOutsidePeriod(Tenure tenure) => tenure.Creation?.Event.Time >= history.Period.Until || tenure.Deletion?.Event.Time < history.Period.Since;
         return tenures
             .Where(tenure => !IsOutsidePeriod(tenure))

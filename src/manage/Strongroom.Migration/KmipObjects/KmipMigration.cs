@@ -54,7 +54,7 @@ public sealed class KmipMigration
             }
             catch (AwsException)
             {
-                unknown.Add(item.Require(AttributeName, null).Text);
+                unknown.Add(item.Require(AttributeName, type: null).Text);
             }
         }
 
@@ -143,7 +143,7 @@ public sealed class KmipMigration
 
             name += attributes.Names is [] ? "" : $" ({string.Join(", ", attributes.Names)})";
             var original = await _source.CallAsync(secrets, Operation.Get, id);
-            attributes.Set(original.Require(KmipTag.ObjectType, null));
+            attributes.Set(original.Require(KmipTag.ObjectType, type: null));
             kind = $"{attributes.Type}";
             var result = await CopyAsync(id, attributes, ObjectContent.In(original, attributes.Type), secrets);
             if (unknown is not [])
@@ -188,7 +188,7 @@ public sealed class KmipMigration
         }
 
         var fetched = await _target.CallAsync(secrets, Operation.Get, id);
-        if (fetched.Find(content.Tag, null) is not { } copy || !HasSameBytes(content, copy))
+        if (fetched.Find(content.Tag, type: null) is not { } copy || !HasSameBytes(content, copy))
         {
             return MoveResult.Failed("the target has another object with this identifier");
         }

@@ -90,7 +90,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
 
         if (isMissing && isDryRun)
         {
-            return new(outcome, "");
+            return new(outcome, Detail: "");
         }
 
         if (await VerifyAsync(copy!, isDryRun))

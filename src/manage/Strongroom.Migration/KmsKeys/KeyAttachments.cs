@@ -45,7 +45,7 @@ internal sealed class KeyAttachments(
         {
             var match = unmatchedInTarget.Find(other => JsonNode.DeepEquals(TermsOf(other), TermsOf(grant)));
             var isPresent = match is not null && unmatchedInTarget.Remove(match); // Each grant can match only once.
-            report.Add("grant", NameOf(key, grant), isPresent ? new(MoveOutcome.Present, "") : await CopyGrantAsync(grant, copyId, mayLoosen));
+            report.Add("grant", NameOf(key, grant), isPresent ? new(MoveOutcome.Present, Detail: "") : await CopyGrantAsync(grant, copyId, mayLoosen));
         }
 
         // Such a grant was revoked in the source, or created in the target. Only the owner knows which.
@@ -85,7 +85,7 @@ internal sealed class KeyAttachments(
         var request = new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = copyId };
         if (currentKeyId == copyId)
         {
-            return new(MoveOutcome.Present, "");
+            return new(MoveOutcome.Present, Detail: "");
         }
 
         if (currentKeyId is not null && !counterparts.Contains(currentKeyId))
@@ -110,7 +110,7 @@ internal sealed class KeyAttachments(
                 await change();
             }
 
-            return new(MoveOutcome.Moved, "");
+            return new(MoveOutcome.Moved, Detail: "");
         }
         catch (KmsClientException refused)
         {

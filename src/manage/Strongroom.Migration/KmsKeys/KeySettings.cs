@@ -82,8 +82,8 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
     private async Task<Change?> CompareStateAsync() =>
         (key.Field("KeyState"), await ReadCopyAsync("KeyState")) switch
         {
-            ("Enabled", "Disabled") => new("the original is enabled, and the copy is disabled", true, () => target.CallAsync("EnableKey", copyId)),
-            ("Disabled" or "PendingImport", "Enabled") => new("the original is not enabled", false, () => target.CallAsync("DisableKey", copyId)),
+            ("Enabled", "Disabled") => new("the original is enabled, and the copy is disabled", CanLoosen: true, () => target.CallAsync("EnableKey", copyId)),
+            ("Disabled" or "PendingImport", "Enabled") => new("the original is not enabled", CanLoosen: false, () => target.CallAsync("DisableKey", copyId)),
             _ => null,
         };
 

@@ -61,7 +61,7 @@ internal static class MaterialCheck
 
     private static byte[] PublicKey(byte[] pkcs8)
     {
-        using var key = FileKey.FromPkcs8("", pkcs8) ?? throw new CryptographicException();
+        using var key = FileKey.FromPkcs8(label: "", pkcs8) ?? throw new CryptographicException();
         return key.PublicKey;
     }
 

@@ -72,8 +72,8 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
         var bits = digits.All(char.IsAsciiHexDigit) ? 4 * digits.Length : 0;
         return (isHmac, bits) switch
         {
-            (true, 224 or 256 or 384 or 512) => new($"HMAC_{bits}", "GENERATE_VERIFY_MAC", Convert.FromHexString(digits), null),
-            (false, 256) => new(ImportedMaterial.Symmetric, "ENCRYPT_DECRYPT", Convert.FromHexString(digits), null),
+            (true, 224 or 256 or 384 or 512) => new($"HMAC_{bits}", "GENERATE_VERIFY_MAC", Convert.FromHexString(digits), PublicKey: null),
+            (false, 256) => new(ImportedMaterial.Symmetric, "ENCRYPT_DECRYPT", Convert.FromHexString(digits), PublicKey: null),
             _ => throw new FormatException($"its backing key must be {(isHmac ? "56, 64, 96 or 128" : "64")} hexadecimal digits"),
         };
     }
@@ -88,7 +88,7 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
                 using var file = new PemFile(pem);
                 var der = file.Blocks is [var first, ..] ? first.Der : throw new CryptographicException();
                 Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true); // throws if it is not PKCS#8
-                using var edwards = statedSpec == Ed25519 ? FileKey.FromPkcs8("", der) : null;
+                using var edwards = statedSpec == Ed25519 ? FileKey.FromPkcs8(label: "", der) : null;
                 var hasStatedType = statedSpec != Ed25519 || edwards?.Type is Ckk.EcEdwards;
                 return hasStatedType ? new(statedSpec, usage, [.. der], edwards?.PublicKey) : throw new CryptographicException();
             }

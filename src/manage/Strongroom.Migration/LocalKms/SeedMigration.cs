@@ -77,7 +77,9 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
     {
         if (currentKeyId is not null)
         {
-            return currentKeyId == _copies.IdOf(id) ? new(MoveOutcome.Present, "") : MoveResult.Failed($"the KMS has this alias for the key {currentKeyId}");
+            return currentKeyId == _copies.IdOf(id)
+                ? new(MoveOutcome.Present, Detail: "")
+                : MoveResult.Failed($"the KMS has this alias for the key {currentKeyId}");
         }
 
         if (!report.IsDryRun)
@@ -85,7 +87,7 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
             await kms.CallAsync("CreateAlias", new JsonObject { ["AliasName"] = name, ["TargetKeyId"] = _copies.IdOf(id) });
         }
 
-        return new(MoveOutcome.Moved, "");
+        return new(MoveOutcome.Moved, Detail: "");
     }
 
     private async Task<MoveResult> MoveKeyAsync(SeedEntry entry)
@@ -133,7 +135,7 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
 
         if (!isComparable)
         {
-            return symmetricResult ?? new(outcome, "");
+            return symmetricResult ?? new(outcome, Detail: "");
         }
 
         return await IsSameAsync(id, key)

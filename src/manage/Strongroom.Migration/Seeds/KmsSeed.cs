@@ -94,7 +94,7 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
         }
         catch (Exception wrong) when (wrong is IdentityException or FormatException)
         {
-            throw new RefusalException($"{path}: {wrong.Message}", null, wrong);
+            throw new RefusalException($"{path}: {wrong.Message}", remedy: null, wrong);
         }
     }
 

@@ -51,7 +51,7 @@ public sealed class Seed
         }
         catch (Exception wrong) when (wrong is FormatException or IOException or InvalidDataException or UnauthorizedAccessException)
         {
-            throw new RefusalException($"{path}: {wrong.Message.TrimEnd('.')}.", null, wrong);
+            throw new RefusalException($"{path}: {wrong.Message.TrimEnd('.')}.", remedy: null, wrong);
         }
     }
 
@@ -101,7 +101,7 @@ public sealed class Seed
             var endpoint = files.Read()!;
             var key = user.Keys[0];
             var authority = endpoint.PlainHttp ? null : files.Authority;
-            var access = new KmsAccess(new Uri(endpoint.Url), region, key.Id, key.Secret, null, authority);
+            var access = new KmsAccess(new Uri(endpoint.Url), region, key.Id, key.Secret, SessionToken: null, authority);
             using var kms = new KmsConnection(access, retries: Retries);
             await kms.CallJsonAsync("SeedKey", request, cancel);
         }

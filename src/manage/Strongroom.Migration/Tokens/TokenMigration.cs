@@ -118,7 +118,7 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         }
 
         // A dry run tries only keys, because not every token has other session objects.
-        return report.IsDryRun && !item.IsKey ? new(MoveOutcome.Moved, "") : Copy(item, wrapped, out copy);
+        return report.IsDryRun && !item.IsKey ? new(MoveOutcome.Moved, Detail: "") : Copy(item, wrapped, out copy);
     }
 
     /// <summary>Returns why the key can't leave its token, or null.</summary>
@@ -180,7 +180,7 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
         if (report.IsDryRun)
         {
             target.Destroy(handle);
-            return new(MoveOutcome.Moved, "");
+            return new(MoveOutcome.Moved, Detail: "");
         }
 
         copy = TokenObject.Read(target, handle);

@@ -133,7 +133,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         var use = WritingUseOf(template);
         if (existing is [] && report.IsDryRun)
         {
-            return new(MoveOutcome.Moved, "");
+            return new(MoveOutcome.Moved, Detail: "");
         }
 
         var handle = existing is [var found, ..] ? found : await ImportAsync(name, version, template.Allow(Token).Set(use, !isRetired));

@@ -34,7 +34,7 @@ internal static class GroupCommands
             )
         );
 
-    private static Task CreateGroup(ParseResult parsed, CancellationToken cancel) => RunAsync(parsed, "CreateGroup", null, "created the group", cancel);
+    private static Task CreateGroup(ParseResult parsed, CancellationToken cancel) => RunAsync(parsed, "CreateGroup", user: null, "created the group", cancel);
 
     private static Task Add(ParseResult parsed, CancellationToken cancel) =>
         RunAsync(parsed, "AddUserToGroup", parsed.GetValue(IamCommand.User), "is in the group", cancel);
@@ -42,7 +42,7 @@ internal static class GroupCommands
     private static Task Remove(ParseResult parsed, CancellationToken cancel) =>
         RunAsync(parsed, "RemoveUserFromGroup", parsed.GetValue(IamCommand.User), "is not in the group", cancel);
 
-    private static Task Delete(ParseResult parsed, CancellationToken cancel) => RunAsync(parsed, "DeleteGroup", null, "deleted the group", cancel);
+    private static Task Delete(ParseResult parsed, CancellationToken cancel) => RunAsync(parsed, "DeleteGroup", user: null, "deleted the group", cancel);
 
     private static void List(ParseResult parsed)
     {

@@ -78,10 +78,10 @@ internal static class PolicyCommands
             .. from user in record.Users from policy in record.PoliciesOf(user) select new PrintedPolicy(user.Account, user.Name, policy.Name, policy.Document),
             .. from role in record.AllRoles()
             from policy in record.PoliciesOf(role)
-            select new PrintedPolicy(role.Account, "", policy.Name, policy.Document, Role: role.Name),
+            select new PrintedPolicy(role.Account, User: "", policy.Name, policy.Document, Role: role.Name),
             .. from userGroup in record.AllGroups()
             from policy in record.PoliciesOf(userGroup)
-            select new PrintedPolicy(userGroup.Account, "", policy.Name, policy.Document, Group: userGroup.Name),
+            select new PrintedPolicy(userGroup.Account, User: "", policy.Name, policy.Document, Group: userGroup.Name),
         ];
         Results.Print(parsed, policies, PrintedJson.Default.PrintedPolicyArray, ["policy", "of", "account"], RowOf);
     }

@@ -71,7 +71,7 @@ internal static class KmipClientCommands
                 [Name, Out, Days, Certificate, For, CommandLineOptions.Json]
             ),
             KmipCommand.Of("client revoke", "Revoke a client, or one of its certificates. Its objects are kept.", "db1", RevokeAsync, Name, Fingerprint),
-            KmipCommand.Of("client list", "List the clients, with a row for each certificate.", "", ListAsync, CommandLineOptions.Json)
+            KmipCommand.Of("client list", "List the clients, with a row for each certificate.", example: "", ListAsync, CommandLineOptions.Json)
         );
 
     private static async Task CreateAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)

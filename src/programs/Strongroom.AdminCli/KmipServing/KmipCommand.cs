@@ -51,8 +51,8 @@ internal static class KmipCommand
         ExampleHelp.Group(
             "kmip",
             "Let databases and storage systems keep their keys here, through KMIP.",
-            Of("enable", "Serve KMIP, with the endpoint's certificate.", "", ServeAsync, Port, Key),
-            Of("disable", "Stop serving KMIP on all machines. Clients and objects are kept.", "", DisableAsync),
+            Of("enable", "Serve KMIP, with the endpoint's certificate.", example: "", ServeAsync, Port, Key),
+            Of("disable", "Stop serving KMIP on all machines. Clients and objects are kept.", example: "", DisableAsync),
             KmipClientCommands.Create(),
             KmipScopeCommands.Create(),
             ExampleHelp.Group(

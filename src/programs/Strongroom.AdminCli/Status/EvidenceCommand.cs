@@ -72,7 +72,7 @@ internal static class EvidenceCommand
         return exitCode;
 
         async Task WriteRemoteAsync(HsmClient client, string cluster) =>
-            exitCode = await WriteAsync(parsed, null, cluster, () => Actor.LoginAsync(parsed, client, cancel), cancel);
+            exitCode = await WriteAsync(parsed, layout: null, cluster, () => Actor.LoginAsync(parsed, client, cancel), cancel);
     }
 
     // The layout is null if a bundle names the cluster, because this computer then need not have the deployment.

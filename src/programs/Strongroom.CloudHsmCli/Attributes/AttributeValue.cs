@@ -14,15 +14,15 @@ internal static class AttributeValue
 
     /// <summary>Converts the value of NAME=VALUE to an attribute of a template.</summary>
     public static WireAttribute Parse(KeyAttribute attribute, string text) =>
-        attribute.Form == AttributeForm.Template ? new(attribute.Type, null, ParseTemplate(text)) : new(attribute.Type, Encode(attribute, text), null);
+        attribute.Form == AttributeForm.Template ? new(attribute.Type, null, ParseTemplate(text)) : new(attribute.Type, Encode(attribute, text), Nested: null);
 
-    public static WireAttribute Flag(ulong type, bool value) => new(type, new[] { value ? (byte)1 : (byte)0 }, null);
+    public static WireAttribute Flag(ulong type, bool value) => new(type, new[] { value ? (byte)1 : (byte)0 }, Nested: null);
 
-    public static WireAttribute Number(ulong type, ulong value) => new(type, Encode(value), null);
+    public static WireAttribute Number(ulong type, ulong value) => new(type, Encode(value), Nested: null);
 
-    public static WireAttribute Text(ulong type, string value) => new(type, Encoding.UTF8.GetBytes(value), null);
+    public static WireAttribute Text(ulong type, string value) => new(type, Encoding.UTF8.GetBytes(value), Nested: null);
 
-    public static WireAttribute Bytes(ulong type, byte[] value) => new(type, value, null);
+    public static WireAttribute Bytes(ulong type, byte[] value) => new(type, value, Nested: null);
 
     public static ulong ReadNumber(ReadOnlySpan<byte> value) => value.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(value) : 0;
 

@@ -63,7 +63,7 @@ internal static class AdminZeroizeCommand
     {
         var service = Service.Named("cluster");
         var token = await GenerateTokenAsync(hsm, service, call.Cancel);
-        await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.New(service.InFile, token, null), call.Cancel);
+        await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.New(service.InFile, token, keyReference: null), call.Cancel);
         var (approvalData, approvals) = QuorumTokenFile.ReadApproved(ChallengeFiles.AskForSignedFile(call.Prompt, path));
         await hsm.ApproveQuorumTokenAsync(approvalData, approvals, call.Cancel);
     }
@@ -72,7 +72,7 @@ internal static class AdminZeroizeCommand
     {
         try
         {
-            return await hsm.GenerateQuorumTokenAsync(service.Number, null, cancel);
+            return await hsm.GenerateQuorumTokenAsync(service.Number, key: null, cancel);
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.ActionProhibited)
         {
@@ -84,7 +84,7 @@ internal static class AdminZeroizeCommand
 
             // An admin can have only one token for a service, and a refused attempt may have left one. The HSM can't delete a single token.
             await hsm.DeleteQuorumTokensAsync(all: false, cancel);
-            return await hsm.GenerateQuorumTokenAsync(service.Number, null, cancel);
+            return await hsm.GenerateQuorumTokenAsync(service.Number, key: null, cancel);
         }
     }
 }

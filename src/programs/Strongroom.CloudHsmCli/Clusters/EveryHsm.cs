@@ -102,7 +102,7 @@ internal static class EveryHsm
         var unlisted = places is [] ? replies : replies.Where(IsUnlistedHsm);
         foreach (var reply in unlisted.DistinctBy(reply => reply.Hsm ?? reply.Address.ToString()))
         {
-            yield return new HsmAnswer<T>(reply.Address, reply.Hsm, null, reply.Value, reply.Cause);
+            yield return new HsmAnswer<T>(reply.Address, reply.Hsm, Zone: null, reply.Value, reply.Cause);
         }
     }
 

@@ -17,27 +17,32 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
 {
     public static IReadOnlyList<ConfigureSwitch> All { get; } =
     [
-        new("key-availability-check", "disable_key_availability_check", false, "accepted for compatibility: a key is always available"),
-        new("validate-key-at-init", "disable_validate_key_at_init", false, "accepted for compatibility: permissions are checked at every use of a key"),
+        new("key-availability-check", "disable_key_availability_check", Enabled: false, "accepted for compatibility: a key is always available"),
+        new(
+            "validate-key-at-init",
+            "disable_validate_key_at_init",
+            Enabled: false,
+            "accepted for compatibility: permissions are checked at every use of a key"
+        ),
         new(
             "certificate-storage",
             "enable_certificate_storage",
-            true,
+            Enabled: true,
             "accepted for compatibility: certificates are always stored",
             OnlyFor: [Component.Pkcs11]
         ),
         new(
             "ecdh-without-kdf",
             "enable_ecdh_without_kdf",
-            true,
+            Enabled: true,
             "accepted for compatibility: ECDH works with and without a key derivation function",
             OnlyFor: [Component.Pkcs11]
         ),
-        new("ecdsa-with-weak-hash-function", "enable_ecdsa_with_weak_hash_function", true, "accepted for compatibility: the cluster's mode decides"),
+        new("ecdsa-with-weak-hash-function", "enable_ecdsa_with_weak_hash_function", Enabled: true, "accepted for compatibility: the cluster's mode decides"),
         new(
             "sdk3-compatibility-mode",
             "enable_sdk3_compatibility_mode",
-            true,
+            Enabled: true,
             "can only be disabled: key reference files are not supported",
             OnlyFor: [Component.Ksp]
         )
@@ -47,35 +52,35 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
         new(
             "local-socket",
             "disable_local_socket",
-            false,
+            Enabled: false,
             "move connections from TLS to a Unix socket if the HSM is on this machine (default: enabled)",
             OnlyFor: [Component.Pkcs11, Component.OpenSslEngine, Component.OpenSslProvider, Component.Jce]
         ),
         new(
             "default-key-uses",
             "enable_default_key_uses",
-            true,
+            Enabled: true,
             "allow all uses except derive that a new key's template leaves out, as SoftHSM does (default: uses that are left out are not allowed)",
             OnlyFor: [Component.Pkcs11]
         ),
         new(
             "zero-gcm-iv",
             "enable_zero_gcm_iv",
-            true,
+            Enabled: true,
             "use an AES-GCM IV of 12 zero bytes as it is (default: the HSM generates an IV and returns it in that buffer). Only for programs whose keys encrypt a single message",
             OnlyFor: [Component.Pkcs11]
         ),
         new(
             "removable-slot",
             "enable_removable_slot",
-            true,
+            Enabled: true,
             "report the slot as removable, for programs that look only for smart cards, such as SSSD",
             OnlyFor: [Component.Pkcs11]
         ),
         new(
             "clear-key-extraction-in-software",
             "enable_clear_key_extraction_in_software",
-            true,
+            Enabled: true,
             "getEncoded() returns private and secret keys that are extractable; without it the result is null",
             OnlyFor: [Component.Jce]
         ),

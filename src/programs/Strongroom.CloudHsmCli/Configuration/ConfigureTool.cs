@@ -59,7 +59,7 @@ internal static class ConfigureTool
             return await ChangeSettingsAsync(component, parsed, file, cancel);
         }
 
-        var found = await ConfiguredCluster.FindAsync(parsed, file.Find(clusterId) ?? file.Find(null), cancel);
+        var found = await ConfiguredCluster.FindAsync(parsed, file.Find(clusterId) ?? file.Find(clusterId: null), cancel);
         var cluster = file.Find(found.Id);
         if (cluster is null && file.Clusters.Count > 1)
         {

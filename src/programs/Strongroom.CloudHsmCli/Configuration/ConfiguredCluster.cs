@@ -25,7 +25,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         var caFile = Path.GetFullPath(
             parsed.GetValue(ConfigureOptions.CaFile) ?? (string?)configured?["hsm_ca_file"] ?? (string?)configured?["ca_file"] ?? DefaultPaths.CustomerCa
         );
-        var trust = new ClusterConfiguration(null, caFile, null, addresses).Trust();
+        var trust = new ClusterConfiguration(ClusterId: null, caFile, KeySha256: null, addresses).Trust();
         var client = ClientCertificate(parsed, configured);
         var probe = await ProbeAsync(addresses, trust, client, cancel);
         if (clusterId is not null && clusterId != probe.ClusterId)
@@ -89,7 +89,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
             var isLibraryFormat = cluster["hsms"] is not null;
             var hsms = CliConfiguration.ReadAddresses(cluster[isLibraryFormat ? "hsms" : "servers"] as JsonArray ?? [], isLibraryFormat);
             var keys = ConfiguredKeys.Of(cluster);
-            var configuration = new ClusterConfiguration(null, caFile, keys.PresentKey, hsms) { NextKeySha256 = keys.NextKey };
+            var configuration = new ClusterConfiguration(ClusterId: null, caFile, keys.PresentKey, hsms) { NextKeySha256 = keys.NextKey };
             await ProbeAsync(hsms, configuration.Trust(), ClientCertificate(parsed, cluster), cancel);
             cluster[isLibraryFormat ? "ca_file" : "hsm_ca_file"] = caFile;
         }

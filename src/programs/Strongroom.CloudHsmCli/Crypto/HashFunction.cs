@@ -16,7 +16,7 @@ internal sealed record HashFunction(string Name, ulong Mechanism, ulong Mgf, int
     public static IReadOnlyList<HashFunction> All { get; } =
     [
         new("sha1", Ckm.Sha1, Ckg.Mgf1Sha1, 20, HashAlgorithmName.SHA1, Convert.FromHexString("3021300906052B0E03021A05000414")),
-        new("sha224", Ckm.Sha224, Ckg.Mgf1Sha224, 28, null, Convert.FromHexString("302D300D06096086480165030402040500041C")),
+        new("sha224", Ckm.Sha224, Ckg.Mgf1Sha224, 28, Local: null, Convert.FromHexString("302D300D06096086480165030402040500041C")),
         new("sha256", Ckm.Sha256, Ckg.Mgf1Sha256, 32, HashAlgorithmName.SHA256, Convert.FromHexString("3031300D060960864801650304020105000420")),
         new("sha384", Ckm.Sha384, Ckg.Mgf1Sha384, 48, HashAlgorithmName.SHA384, Convert.FromHexString("3041300D060960864801650304020205000430")),
         new("sha512", Ckm.Sha512, Ckg.Mgf1Sha512, 64, HashAlgorithmName.SHA512, Convert.FromHexString("3051300D060960864801650304020305000440")),

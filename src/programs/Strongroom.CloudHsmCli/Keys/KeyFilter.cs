@@ -14,9 +14,9 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
     private const string AttributePrefix = "attr.";
 
     /// <summary>Selects all keys that the user can see.</summary>
-    public static KeyFilter Everything { get; } = new(null, []);
+    public static KeyFilter Everything { get; } = new(handle: null, []);
 
-    public static KeyFilter Where(QueryBuilder query) => new(null, query.ToArray());
+    public static KeyFilter Where(QueryBuilder query) => new(handle: null, query.ToArray());
 
     public static KeyFilter Parse(IReadOnlyList<string> terms)
     {
@@ -37,7 +37,7 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
             }
         }
 
-        return new KeyFilter(null, query.ToArray());
+        return new KeyFilter(handle: null, query.ToArray());
     }
 
     /// <summary>Returns the keys that match, in the order of their references.</summary>

@@ -49,7 +49,7 @@ internal sealed class QueryBuilder
 
     private QueryBuilder Join(QueryOperator join)
     {
-        _steps.Add(new WireQueryTerm((ulong)join, null, null));
+        _steps.Add(new WireQueryTerm((ulong)join, Type: null, null));
         return this;
     }
 }

@@ -30,7 +30,7 @@ public sealed class ConsoleApi : IAwsApi
             Required = [.. names.Where(member => !member.EndsWith('?'))],
             Members = names.ToDictionary(member => member.TrimEnd('?'), _ => Text),
         };
-        _model.Add(name, new ServiceOperation(name, input, null, Model.Errors));
+        _model.Add(name, new ServiceOperation(name, input, Output: null, Model.Errors));
         _operations.Add(name, (resource, answer));
         return this;
     }

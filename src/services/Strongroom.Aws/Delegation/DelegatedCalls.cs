@@ -64,7 +64,7 @@ public static class DelegatedCalls
         }
         catch (AwsException refusal)
         {
-            return new DelegatedAnswer(null, refusal.Code, refusal.Message, request);
+            return new DelegatedAnswer(Output: null, refusal.Code, refusal.Message, request);
         }
     }
 

@@ -59,7 +59,7 @@ public static class DelegationSocket
         catch (Exception failed)
             when (failed is SocketException or IOException or JsonException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
-            return new DelegatedAnswer(null, "ServiceUnavailable", "The server of the APIs does not answer. Try again, or run: strongroom status");
+            return new DelegatedAnswer(Output: null, "ServiceUnavailable", "The server of the APIs does not answer. Try again, or run: strongroom status");
         }
     }
 

@@ -10,7 +10,7 @@ namespace Strongroom.Aws.Delegation;
 public sealed record ForwardedCall(string Operation, JsonObject Input, Caller Caller, CallOrigin Origin, string RequestId)
 {
     public static ForwardedCall Of(AwsCall call) =>
-        new(call.Operation, call.Input, call.Caller, call.Rights.Origin ?? new("", false, call.Region), call.RequestId);
+        new(call.Operation, call.Input, call.Caller, call.Rights.Origin ?? new(Address: "", IsSecure: false, call.Region), call.RequestId);
 
     /// <summary>Returns the call with its input as it is. Use this only if the input is compared or searched for.</summary>
     /// <param name="service">The prefix of the API's actions.</param>

@@ -98,7 +98,7 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
             "NoSuchEntity" => (code, StatusCodes.Status404NotFound),
             "EntityAlreadyExists" or "DeleteConflict" or "LimitExceeded" => (code, StatusCodes.Status409Conflict),
             "ServiceFailure" => (code, StatusCodes.Status500InternalServerError),
-            _ => (code, JsonProtocol.StatusOf(null, code)),
+            _ => (code, JsonProtocol.StatusOf(model: null, code)),
         };
 
     private void RequireOpenTo(Authentication.Authenticated who)

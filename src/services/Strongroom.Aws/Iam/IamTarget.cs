@@ -19,7 +19,7 @@ internal sealed record IamTarget(string Arn, IIamEntity? Entity)
             ?? ByArn("PolicyArn", record.AllManagedPolicies())
             ?? ByArn("OpenIDConnectProviderArn", record.AllProviders())
             ?? ByAccessKey()
-            ?? new(input.OptionalText("Url") is { } url ? OidcProvider.ArnOf(account, url) : "*", null);
+            ?? new(input.OptionalText("Url") is { } url ? OidcProvider.ArnOf(account, url) : "*", Entity: null);
 
         IamTarget? ByName(string kind, string type, IEnumerable<IIamEntity> all)
         {
@@ -33,7 +33,7 @@ internal sealed record IamTarget(string Arn, IIamEntity? Entity)
                 return new(found.Arn, found);
             }
 
-            return new($"arn:aws:iam::{account}:{type}{input.OptionalText("Path") ?? "/"}{name}", null);
+            return new($"arn:aws:iam::{account}:{type}{input.OptionalText("Path") ?? "/"}{name}", Entity: null);
         }
 
         IamTarget? ByAccessKey() => input.OptionalText("AccessKeyId") is { } id && record.FindOwner(account, id) is { } owner ? new(owner.Arn, owner) : null;
@@ -47,7 +47,7 @@ internal sealed record IamTarget(string Arn, IIamEntity? Entity)
     {
         var target = Of(call, record);
         var context = call.Rights.Context;
-        context.SetTags(target.Entity, TagSet.Add(null, TagSet.In(call.Input["Tags"])));
+        context.SetTags(target.Entity, TagSet.Add(tags: null, TagSet.In(call.Input["Tags"])));
         context["aws:TagKeys"] = [.. context["aws:TagKeys"], .. call.Input.Texts("TagKeys")];
         context["iam:PolicyARN"] = call.Input.OptionalText("PolicyArn") is { } arn ? [Partitions.Stored(arn)] : [];
         return target.Arn;

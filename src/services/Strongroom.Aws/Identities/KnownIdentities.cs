@@ -33,7 +33,7 @@ public sealed class KnownIdentities
     /// <summary>Whether a user's policies allow an action at some time and from some address. This does not authorise a call.</summary>
     public bool MayAllow(User user, string action, string resource, string region, DateTimeOffset now)
     {
-        var rights = new CallerRights(this, user.ToCaller(), new CallOrigin("", IsSecure: true, region), now, action.Split(':')[0]);
+        var rights = new CallerRights(this, user.ToCaller(), new CallOrigin(Address: "", IsSecure: true, region), now, action.Split(':')[0]);
         return rights.Forecast(action, resource, Known.Arn | Known.Session) == Decision.Allowed;
     }
 

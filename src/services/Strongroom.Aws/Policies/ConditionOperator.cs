@@ -29,8 +29,8 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
         );
         Add("NumericEquals", "NumericNotEquals", (value, wanted) => Compare(Number, value, wanted) == 0, wanted => Number(wanted) is not null);
         Add("DateEquals", "DateNotEquals", (value, wanted) => Compare(Date, value, wanted) == 0, wanted => Date(wanted) is not null);
-        Add("BinaryEquals", null, (value, wanted) => value == wanted, _ => true);
-        Add("Bool", null, (value, wanted) => value.Equals(wanted, StringComparison.OrdinalIgnoreCase), wanted => bool.TryParse(wanted, out _));
+        Add("BinaryEquals", negated: null, (value, wanted) => value == wanted, _ => true);
+        Add("Bool", negated: null, (value, wanted) => value.Equals(wanted, StringComparison.OrdinalIgnoreCase), wanted => bool.TryParse(wanted, out _));
         (string Name, Func<int, bool> Holds)[] orders =
         [
             ("LessThan", order => order < 0),
@@ -40,8 +40,13 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
         ];
         foreach (var (name, holds) in orders)
         {
-            Add("Numeric" + name, null, (value, wanted) => Compare(Number, value, wanted) is { } order && holds(order), wanted => Number(wanted) is not null);
-            Add("Date" + name, null, (value, wanted) => Compare(Date, value, wanted) is { } order && holds(order), wanted => Date(wanted) is not null);
+            Add(
+                "Numeric" + name,
+                negated: null,
+                (value, wanted) => Compare(Number, value, wanted) is { } order && holds(order),
+                wanted => Number(wanted) is not null
+            );
+            Add("Date" + name, negated: null, (value, wanted) => Compare(Date, value, wanted) is { } order && holds(order), wanted => Date(wanted) is not null);
         }
 
         return all;

@@ -12,7 +12,7 @@ public static class PolicyText
     /// <exception cref="PolicyException">A text of the policy is not Unicode.</exception>
     internal static void RequireUnicode(string? document)
     {
-        if (document is not null && TryFormat(document, null) is null)
+        if (document is not null && TryFormat(document, layout: null) is null)
         {
             throw new PolicyException(@"A text has half of a surrogate pair (\ud800 to \udfff), which is not a character. Remove that escape.");
         }

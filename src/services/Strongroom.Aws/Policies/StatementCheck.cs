@@ -83,7 +83,7 @@ internal static class StatementCheck
     private static bool CanNameActionOf(Statement statement, string service) =>
         statement.ExceptActions
             ? !statement.Actions.Contains($"{service}:*", StringComparer.OrdinalIgnoreCase)
-            : Array.Exists(statement.Actions, action => Wildcards.Match(action.Split(':')[0], service, null, ignoreCase: true));
+            : Array.Exists(statement.Actions, action => Wildcards.Match(action.Split(':')[0], service, context: null, ignoreCase: true));
 
     private static string? FirstFault(IEnumerable<string> names, Func<string, string?> check) => names.Select(check).FirstOrDefault(fault => fault is not null);
 

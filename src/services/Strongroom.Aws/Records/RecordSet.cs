@@ -79,7 +79,7 @@ public sealed class RecordSet
             from folder in folders
             from name in In(folder).Keys
             where !other.In(folder).ContainsKey(name)
-            select new RecordWrite($"{folder}/{name}", null);
+            select new RecordWrite($"{folder}/{name}", Content: null);
         return [.. puts, .. deletions];
     }
 

@@ -39,7 +39,8 @@ public sealed class RecordSocket(Func<string> findPath) : IRecordKeeper
         return socket is not null;
     }
 
-    public Task<CommitAnswer> CommitAsync(long version, RecordWrite[] writes, CancellationToken cancel) => AskAsync(new(version, writes, null), cancel);
+    public Task<CommitAnswer> CommitAsync(long version, RecordWrite[] writes, CancellationToken cancel) =>
+        AskAsync(new(version, writes, Operation: null), cancel);
 
     /// <summary>Lets the servers run an operation. They have all records in memory, so its time does not depend on the number of users.</summary>
     /// <returns>The output. Null if the servers do not run.</returns>

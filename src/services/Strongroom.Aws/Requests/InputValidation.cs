@@ -16,7 +16,7 @@ internal sealed class InputValidation
     public static void Check(JsonObject input, Shape shape)
     {
         var validation = new InputValidation();
-        validation.CheckMembers(input, shape, "");
+        validation.CheckMembers(input, shape, path: "");
         if (validation._problems is { Count: > 0 } problems)
         {
             var plural = problems.Count == 1 ? "" : "s";

@@ -33,7 +33,7 @@ internal static class QueryInput
     public static JsonObject Read(IEnumerable<KeyValuePair<string, string>> parameters, Shape shape)
     {
         var unread = parameters.Where(pair => pair.Key is not ("Action" or "Version")).ToDictionary();
-        var input = TakeMembers(unread, "", shape) ?? [];
+        var input = TakeMembers(unread, prefix: "", shape) ?? [];
         return unread.Keys.FirstOrDefault() is { } name
             ? throw Invalid($"{string.Concat(name.EnumerateRunes().Take(MaxShownName))} is not supported by this server.")
             : input;

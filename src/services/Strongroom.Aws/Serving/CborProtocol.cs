@@ -38,7 +38,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
             if (api is null && operation.Name == WebIdentity.WebSessions.Operation) // no API means STS
             {
                 var unsigned = CborInput.Read(await sts.Unsigned.ReadAsync(http), operation.Input);
-                var session = await sts.RunAsync(http, call, null, operation.Name, unsigned);
+                var session = await sts.RunAsync(http, call, authenticated: null, operation.Name, unsigned);
                 await WriteAsync(http, StatusCodes.Status200OK, CborOutput.Bytes(session, operation.Output));
                 return;
             }

@@ -130,7 +130,7 @@ internal static partial class SignatureCheck
             Write(text, values.Count == 0 ? "" : CollapseSpaces(values[^1]), '\n');
         }
 
-        Write(text, "", '\n');
+        Write(text, part: "", '\n');
         for (var i = 0; i < names.Length; i++)
         {
             Write(text, names[i], i < names.Length - 1 ? ';' : '\n');

@@ -71,7 +71,7 @@ internal sealed partial class RoleRequest
         var inherited = parent?.TransitiveKeys ?? [];
         try
         {
-            _tags = TagSet.Add(null, tags.Concat(inherited.Select(key => (key, parent!.Tags![key]))));
+            _tags = TagSet.Add(tags: null, tags.Concat(inherited.Select(key => (key, parent!.Tags![key]))));
         }
         catch (IdentityException refusal)
         {

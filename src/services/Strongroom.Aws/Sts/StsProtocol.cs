@@ -51,7 +51,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
             var (code, status) = refusal switch
             {
                 StsException sts => (sts.Code, sts.Status),
-                AwsException aws => (aws.Code, JsonProtocol.StatusOf(null, aws.Code)),
+                AwsException aws => (aws.Code, JsonProtocol.StatusOf(model: null, aws.Code)),
                 _ => ErrorOf(((SignatureException)refusal).Problem),
             };
             call.Refuse(code, refusal);

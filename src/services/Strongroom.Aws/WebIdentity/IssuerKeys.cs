@@ -26,7 +26,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
 
     /// <summary>Asks an issuer once. Returns why its keys can't be used, or null.</summary>
     public static async Task<string?> TestAsync(OidcProvider provider) =>
-        provider.Keys is null ? (await FetchAsync(provider, null, TimeProvider.System)).Fault : null;
+        provider.Keys is null ? (await FetchAsync(provider, earlier: null, TimeProvider.System)).Fault : null;
 
     /// <summary>Describes each provider whose last fetch on this server has failed.</summary>
     public (string Arn, string Text)[] ListFailures()
@@ -120,12 +120,12 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
 
     private static async Task<Attempt> FetchAsync(OidcProvider provider, PublishedKeys? earlier, TimeProvider time)
     {
-        var empty = new PublishedKeys(PublishedKeys.SourceOf(provider), null, time.GetUtcNow());
+        var empty = new PublishedKeys(PublishedKeys.SourceOf(provider), Keys: null, time.GetUtcNow());
         string? answer = null;
         try
         {
             answer = await IssuerClient.FetchAsync(provider);
-            return new(empty with { Keys = IssuerFiles.CheckKeys(answer) }, IsAnswered: true, time.GetTimestamp(), null);
+            return new(empty with { Keys = IssuerFiles.CheckKeys(answer) }, IsAnswered: true, time.GetTimestamp(), Fault: null);
         }
         catch (Exception failed)
         {

@@ -34,7 +34,7 @@ internal sealed class WebSessions(IdentityStore identities, SessionTokens sessio
         var audience = token.AudiencesOf(provider)[0];
         call.WebIdentity = new(account, provider.Arn, audience, token.Subject);
         request.SetTags(token.Tags, token.TransitiveKeys, parent: null);
-        var role = Authorize(request, request.FindRole(record), token, provider, CallOrigin.Of(http, ""));
+        var role = Authorize(request, request.FindRole(record), token, provider, CallOrigin.Of(http, region: ""));
 
         var scope = request.ScopeOf(record, role, token.SessionKeys(provider));
         var lifetime = request.Lifetime(role, isChained: false);

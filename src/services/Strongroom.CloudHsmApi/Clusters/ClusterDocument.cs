@@ -61,7 +61,7 @@ internal static class ClusterDocument
 
     /// <summary>Writes an HSM that is still to be created, or whose deletion is nearly done.</summary>
     public static JsonObject WriteHsm(ClusterEntry cluster, HsmTask task, string? trouble) =>
-        WriteHsm(cluster, new HsmSnapshot(task.Hsm, task.Zone, task.Address ?? "", HsmState.Blank, ""), trouble);
+        WriteHsm(cluster, new HsmSnapshot(task.Hsm, task.Zone, task.Address ?? "", HsmState.Blank, Cause: ""), trouble);
 
     private static JsonObject WriteHsm(ClusterEntry cluster, HsmSnapshot hsm, string? trouble)
     {

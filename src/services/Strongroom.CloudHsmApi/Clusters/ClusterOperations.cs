@@ -74,7 +74,10 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
             return record.With(old with { HsmType = type ?? old.HsmType, RetentionDays = days });
         });
         var (cluster, snapshot) = await watch.LookAsync(changed.OwnCluster(call, id), cancel);
-        return new JsonObject { ["Cluster"] = ClusterDocument.Write(cluster, snapshot, await fleet.ReadCertificatesAsync(id, snapshot, cancel), null) };
+        return new JsonObject
+        {
+            ["Cluster"] = ClusterDocument.Write(cluster, snapshot, await fleet.ReadCertificatesAsync(id, snapshot, cancel), trouble: null),
+        };
     }
 
     public JsonObject Delete(AwsCall call)

@@ -35,7 +35,7 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
             return record.With(current with { Tasks = [.. current.Tasks, task] });
         });
         BeginWork(id);
-        return new JsonObject { ["Hsm"] = ClusterDocument.WriteHsm(changed.Find(id)!, task, null) };
+        return new JsonObject { ["Hsm"] = ClusterDocument.WriteHsm(changed.Find(id)!, task, trouble: null) };
     }
 
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
@@ -125,7 +125,7 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         var eni = input.OptionalText("EniId");
         var ip = input.OptionalText("EniIp");
         var named = id ?? eni ?? ip ?? throw Refusal.Invalid("One of HsmId, EniId and EniIp is required.");
-        var ofTasks = cluster.Tasks.Select(task => new HsmSnapshot(task.Hsm, task.Zone, task.Address ?? "", null, ""));
+        var ofTasks = cluster.Tasks.Select(task => new HsmSnapshot(task.Hsm, task.Zone, task.Address ?? "", State: null, Cause: ""));
         return snapshot
             .Hsms.Concat(ofTasks)
             .FirstOrDefault(hsm => (id is null || hsm.Hsm == id) && (eni is null || hsm.EniId == eni) && (ip is null || hsm.Address == ip))

@@ -277,7 +277,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         }
         catch (Exception silent) when (silent is HsmUnreachableException || (silent is OperationCanceledException && !cancel.IsCancellationRequested))
         {
-            return new HsmSnapshot(hsm.Hsm, hsm.Zone, hsm.Address, null, "The HSM does not answer.");
+            return new HsmSnapshot(hsm.Hsm, hsm.Zone, hsm.Address, State: null, "The HSM does not answer.");
         }
     }
 

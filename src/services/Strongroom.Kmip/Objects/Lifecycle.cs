@@ -35,7 +35,7 @@ public static class Lifecycle
         set.Set(Ttlv.Of(State, ObjectState.PreActive));
         set.Set(Ttlv.Of(InitialDate, now));
         set.Set(Ttlv.Of(LastChangeDate, now));
-        set.SetDefault(Ttlv.Of(Fresh, true));
+        set.SetDefault(Ttlv.Of(Fresh, flag: true));
         set.Set(Ttlv.Of(AlwaysSensitive, isGenerated && set.IsTrue(Sensitive)));
         set.Set(Ttlv.Of(NeverExtractable, isGenerated && set.IsFalse(Extractable)));
         set.ResetUsageLimits();

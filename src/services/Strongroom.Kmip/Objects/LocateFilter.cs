@@ -18,7 +18,7 @@ public sealed class LocateFilter
         var direct = request.All(KmipTag.Attribute);
         var inTemplate = request.Find(TemplateAttribute, ItemType.Structure)?.Only(KmipTag.Attribute).Items ?? [];
         var inAttributes = request.Find(Attributes, ItemType.Structure)?.Items ?? [];
-        Ttlv[] onlyFresh = request.Choice<GroupMember>(ObjectGroupMember) is null ? [] : [Ttlv.Of(Fresh, true)];
+        Ttlv[] onlyFresh = request.Choice<GroupMember>(ObjectGroupMember) is null ? [] : [Ttlv.Of(Fresh, flag: true)];
         Ttlv[] conditions = [.. direct, .. inTemplate, .. inAttributes, .. onlyFresh];
         _wanted = conditions.Select(KmipAttribute.Read).ToLookup(entry => entry.Name, entry => entry.Value);
         var mask = request.Count(StorageStatusMask) ?? 0;

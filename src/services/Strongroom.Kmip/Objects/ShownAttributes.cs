@@ -14,8 +14,8 @@ public sealed class ShownAttributes
         _usesNewerAttributes = _set.All.Any(entry => entry.Rule?.Settable == Settable.Always && !entry.IsIn(11));
         _set.Set(Ttlv.Of(State, _set.StateAt(now)));
         _set.Set(Ttlv.Of(LeaseTime, ItemType.Interval, Usage.LeaseSeconds));
-        _set.SetDefault(Ttlv.Of(Sensitive, false));
-        _set.SetDefault(Ttlv.Of(Extractable, true));
+        _set.SetDefault(Ttlv.Of(Sensitive, flag: false));
+        _set.SetDefault(Ttlv.Of(Extractable, flag: true));
         _set.Set(Ttlv.Of(ProtectionStorageMask, Operations.InSoftware));
         _set.Set(Ttlv.Of(ShortUniqueIdentifier, System.Security.Cryptography.SHA256.HashData(_set[UniqueIdentifier]!.Bytes.Span).AsMemory(0, 16)));
         if (_set[Digest]?.Find(KeyFormatType) is { } format)

@@ -154,7 +154,8 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     public bool AllowsReport(AwsCall call, KnownKey key) => Allows(call, "GetKeyPolicy", key) && Allows(call, "ListGrants", key);
 
     /// <summary>Returns why every such call would be refused, whatever its unknown values are, or else null. This does not authorise a call.</summary>
-    public string? Forecast(AwsCall call, string operation, KnownKey key, Known known) => Forecast(call, operation, KeyView.Of(state, key), null, new(known));
+    public string? Forecast(AwsCall call, string operation, KnownKey key, Known known) =>
+        Forecast(call, operation, KeyView.Of(state, key), alias: null, new(known));
 
     /// <summary>Predicts why a call would be refused with this outlook, or null. Authorises nothing.</summary>
     /// <param name="context">The call's encryption context, if the outlook knows it.</param>
@@ -188,11 +189,11 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     {
         var key = view.Key;
         var outlook = new Outlook(known & ~Known.Alias) { IsForAllActions = true };
-        var anyAction = PolicyRequest.WithoutValues("", key.Arn);
+        var anyAction = PolicyRequest.WithoutValues(action: "", key.Arn);
         if (HasConditions(call, key))
         {
             SetConditions(call, "DescribeKey", key.Record, context: null, alias: null, view.Aliases);
-            anyAction = new PolicyRequest("", key.Arn, call.Rights.Context);
+            anyAction = new PolicyRequest(Action: "", key.Arn, call.Rights.Context);
             _ = anyAction.Context; // The copies below then share the normalised values.
         }
 
@@ -201,7 +202,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return Array.FindAll(rules, rule =>
         {
             var request = anyAction with { Action = rule.Action };
-            return FindRefusal(call, rule.Operation, key, null, (decideOwn(request), policy.Decide(call.Caller, request)), view.Grants) is null;
+            return FindRefusal(call, rule.Operation, key, context: null, (decideOwn(request), policy.Decide(call.Caller, request)), view.Grants) is null;
         });
     }
 
@@ -214,7 +215,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return view =>
         {
             SetConditions(call, "DescribeKey", view.Key.Record, context: null, alias: null, view.Aliases);
-            var anyAction = new PolicyRequest("", view.Key.Arn, call.Rights.Context);
+            var anyAction = new PolicyRequest(Action: "", view.Key.Arn, call.Rights.Context);
             if (!view.Grants.ById.IsEmpty || decideOwn(anyAction) == Decision.Allowed)
             {
                 return true;

@@ -114,7 +114,7 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
             from operation in OperationsOf(client)
             let call = CallOf(new(client.Account, client.UserArn, client.UserId))
             let outlook = new Outlook(Facts | Known.Session, $"kms:{operation}")
-            where !access.IsDeniedToKmip(call, operation, _view, null)
+            where !access.IsDeniedToKmip(call, operation, _view, context: null)
             let denials = OpenConditions(call, outlook).SelectMany(source => source).Where(IsDenial)
             let words = string.Join("; ", denials.Prepend($"only for the KMIP objects of the scope {client.Scope}, as the user's policies allow"))
             select new KeyPermission(Shown(client.UserArn), $"The KMIP client {client.Name}", operation, words, client.Name + words);
@@ -210,7 +210,7 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
             .Distinct()
             .Order(StringComparer.Ordinal);
         var basis = openConditions.Select(source => string.Join(';', source)).Concat(constraints.Select(grant => grant.Hash)).Concat(decisions);
-        return new("", through, rule.Operation, string.Join("; ", shown), string.Join('|', basis));
+        return new(Principal: "", through, rule.Operation, string.Join("; ", shown), string.Join('|', basis));
 
         bool Allows(KeyGrants assumedGrants, Outlook outlook) => forecast(assumedGrants, outlook) is null;
     }
@@ -250,7 +250,7 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
         return [ofCaller, [.. ofKey.Order(StringComparer.Ordinal)]];
     }
 
-    private AwsCall CallOf(Caller caller) => new("", [], caller, asking.Region, "") { Rights = asking.Rights.Of(caller) };
+    private AwsCall CallOf(Caller caller) => new(Operation: "", [], caller, asking.Region, RequestId: "") { Rights = asking.Rights.Of(caller) };
 
     private string Shown(string arn) => Partitions.Shown(arn, asking.Region);
 }

@@ -44,7 +44,10 @@ internal static class KeyPolicies
     /// <summary>Describes the first policies that would be refused as new ones, or that an earlier release read differently.</summary>
     public static string[] FindOutdated(KmsState state) =>
         DescribeFindings(state, key =>
-            PrincipalBinding.FindUnbound(key.Policy, null).Select(name => $"{name} was stored without its unique id").Concat(key.Policy.FindOutdated("kms"))
+            PrincipalBinding
+                .FindUnbound(key.Policy, ids: null)
+                .Select(name => $"{name} was stored without its unique id")
+                .Concat(key.Policy.FindOutdated("kms"))
         );
 
     /// <summary>Returns the policy as clients see it. It names principals that no longer exist by their unique ids.</summary>

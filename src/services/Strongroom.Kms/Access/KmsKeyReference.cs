@@ -58,11 +58,11 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
 
         if (IsId(resource))
         {
-            return new KmsKeyReference(account, resource, null);
+            return new KmsKeyReference(account, resource, Alias: null);
         }
 
         var key = seeded?.Key(new KeyName(call.Region, IdOfName(resource))) ?? throw KmsErrors.NotFound($"Invalid keyId '{resource}'");
-        return new KmsKeyReference(account, key.Record.Id, null);
+        return new KmsKeyReference(account, key.Record.Id, Alias: null);
     }
 
     /// <summary>Whether this text can be the id of a seeded key, which only test deployments have.</summary>

@@ -84,7 +84,7 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
             // The input is not a valid public key.
         }
 
-        throw KmsErrors.Invalid("");
+        throw KmsErrors.Invalid(message: "");
     }
 
     private static bool IsCurveOf(string spec, string? oid) =>

@@ -33,7 +33,7 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
         var scheme = allowsAnySalt ? algorithm + KeyFleet.AnySalt : algorithm;
         if (!await fleet.VerifyAsync(UseRequest.Current(call, key), scheme, isDigest, message, call.Input.Blob("Signature"), cancel))
         {
-            throw new AwsException("KMSInvalidSignatureException", "");
+            throw new AwsException("KMSInvalidSignatureException", message: "");
         }
 
         UseRequest.EndDryRun(call);
@@ -67,7 +67,7 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
         var algorithm = UseRequest.AlgorithmOf(call, key, "MacAlgorithm");
         if (!await fleet.VerifyAsync(UseRequest.Current(call, key), algorithm, isDigest: false, call.Input.Blob("Message"), call.Input.Blob("Mac"), cancel))
         {
-            throw new AwsException("KMSInvalidMacException", "");
+            throw new AwsException("KMSInvalidMacException", message: "");
         }
 
         UseRequest.EndDryRun(call);

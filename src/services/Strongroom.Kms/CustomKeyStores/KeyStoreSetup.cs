@@ -27,7 +27,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         }
         else
         {
-            store = store with { Proxy = await CheckedAsync(call, ReadProxy(call, null), KeyStoreRecord.Disconnected, cancel) };
+            store = store with { Proxy = await CheckedAsync(call, ReadProxy(call, old: null), KeyStoreRecord.Disconnected, cancel) };
         }
 
         var storedId = await records.ChangeUnderLockAsync(LockName, Add, cancel);

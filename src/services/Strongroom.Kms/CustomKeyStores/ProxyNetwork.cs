@@ -9,7 +9,7 @@ namespace Strongroom.Kms.CustomKeyStores;
 /// <param name="Authorities">The PEM file with the CAs that certify proxies. Null means the CAs of this machine.</param>
 public sealed record ProxyNetwork(IReadOnlyDictionary<string, IPEndPoint> Addresses, string? Authorities)
 {
-    public static ProxyNetwork Default { get; } = new(new Dictionary<string, IPEndPoint>(), null);
+    public static ProxyNetwork Default { get; } = new(new Dictionary<string, IPEndPoint>(), Authorities: null);
 
     /// <summary>
     /// The PEM files of the client certificate, with its chain, and of its private key. Proxies get the certificate if they ask for one. Null if there is none.

@@ -78,7 +78,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
         var context = EncryptionContext.Of(secret.ToEncryptionContext());
         var outlook = new Outlook(KeyPermissions.Facts | Known.Session | Known.EncryptionContext, "kms:Decrypt");
         return users.FindCaller(userId) is { } caller
-            && access.Forecast(BeginDecrypt(users, caller, key.Record.Region), "Decrypt", KeyView.Of(state, key), null, outlook, context) is null;
+            && access.Forecast(BeginDecrypt(users, caller, key.Record.Region), "Decrypt", KeyView.Of(state, key), alias: null, outlook, context) is null;
     }
 
     private IEnumerable<string> CausesIn(IGrouping<KmipScope, KmipClient> clients, UserCalls? users)

@@ -151,7 +151,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         CancellationToken cancel
     )
     {
-        var request = new SealDataRequest(key.Call.RequestId, key.Key.Id, key.Material.Token, context, null, (ulong)length, reveal);
+        var request = new SealDataRequest(key.Call.RequestId, key.Key.Id, key.Material.Token, context, Data: null, (ulong)length, reveal);
         var reply = await AskAsync<SealDataRequest, SealDataReply>(request, cancel);
         return (reply.Ciphertext, reply.Plaintext);
     }

@@ -11,7 +11,7 @@ internal static class ImportToken
     public static (string Algorithm, ReadOnlyMemory<byte> SealedKey) Read(byte[] token) =>
         token.Length > 1 && token[0] > 0 && token[0] < Algorithms.Length
             ? (Algorithms[token[0]], token.AsMemory(1))
-            : throw new AwsException("InvalidImportTokenException", "");
+            : throw new AwsException("InvalidImportTokenException", message: "");
 
     public static bool Takes(string algorithm) => Array.IndexOf(Algorithms, algorithm) > 0;
 }

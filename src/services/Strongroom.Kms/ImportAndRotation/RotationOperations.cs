@@ -127,7 +127,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
         var key = access.Require(call).Record;
         if (key.Spec != KeyKinds.Symmetric)
         {
-            throw KmsErrors.Unsupported("");
+            throw KmsErrors.Unsupported(message: "");
         }
 
         if (key.Origin != KeyRecord.FromKms && !(allowsImported && key.Origin == KeyRecord.Imported))

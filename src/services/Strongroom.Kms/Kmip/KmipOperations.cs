@@ -103,7 +103,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
         {
             try
             {
-                await writes.ChangeAsync(call, newest => newest.Set(Ttlv.Of(KmipTag.Fresh, false)), cancel);
+                await writes.ChangeAsync(call, newest => newest.Set(Ttlv.Of(KmipTag.Fresh, flag: false)), cancel);
             }
             catch (AwsException unwritten) when (unwritten.Code == "KMSInternalException")
             {

@@ -14,7 +14,7 @@ internal static class RecordImport
     public static RecordSet Join(RecordSet stored, LocalRecords local, string machine, bool isUnused, DateTimeOffset now)
     {
         var own = local.Committed;
-        var withoutIdentitiesAndKeys = own.WithIdentities(null).WithOnly(SessionKey.Kind, []);
+        var withoutIdentitiesAndKeys = own.WithIdentities(identities: null).WithOnly(SessionKey.Kind, []);
         var others = Setting.Write(withoutIdentitiesAndKeys, Setting.CommonIdentities, null);
         var missingInStore = RecordSet.Empty.WritesTo(others).Where(write => stored.ContentOf(write.Path) is null);
         var joined = JoinShared(stored, own, isUnused).Apply(missingInStore);

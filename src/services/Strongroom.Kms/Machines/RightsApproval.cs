@@ -22,7 +22,7 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
     private readonly UnusedApprovals _unused = new(TimeProvider.System);
 
     /// <summary>Returns the cluster's setting; null if no HSM answers.</summary>
-    public async Task<bool?> IsRequiredAsync(CancellationToken cancel) => (await AskAsync("", cancel)).IsRequired;
+    public async Task<bool?> IsRequiredAsync(CancellationToken cancel) => (await AskAsync(operation: "", cancel)).IsRequired;
 
     /// <exception cref="AwsException">Admins have not approved the operation yet.</exception>
     /// <returns>Null if the operation needs no approval.</returns>

@@ -127,7 +127,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
             var disabledKeys = UndoneAmong(EnabledKeysOf(stored.Path, record));
             if (revoked.Contains(record))
             {
-                writes.Add(new(stored.Path, null)); // Deletes the whole record.
+                writes.Add(new(stored.Path, Content: null)); // Deletes the whole record.
             }
             else if (revoked.Count > 0 || disabledKeys.Count > 0)
             {

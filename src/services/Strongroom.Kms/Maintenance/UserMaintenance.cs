@@ -34,7 +34,7 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
 
     // Returns an empty call with the console user's rights. Null if the deployment's owner asks, who sees everything.
     private static AwsCall? ViewerIn(string? region, UserRequest request, UserCalls users) =>
-        request.Viewer is { } viewer ? users.Begin(viewer.Caller, "", [], viewer.Origin with { Region = region! }) : null;
+        request.Viewer is { } viewer ? users.Begin(viewer.Caller, operation: "", [], viewer.Origin with { Region = region! }) : null;
 
     private static bool IsAllowed(AwsCall? viewer, string action) => viewer is null || viewer.Rights.ForOtherResource().Decide(action, "*") == Decision.Allowed;
 
@@ -57,7 +57,7 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
         var hidden = 0;
         foreach (var region in state.Keys.GroupBy(key => key.Record.Region))
         {
-            var call = users.Begin(caller, "", [], new CallOrigin("", IsSecure: true, region.Key));
+            var call = users.Begin(caller, operation: "", [], new CallOrigin(Address: "", IsSecure: true, region.Key));
             var viewer = ViewerIn(region.Key, request, users);
             var seesAliases = IsAllowed(viewer, "kms:ListAliases");
             var mayUse = access.PrepareUseTest(call, KeyPermissions.Facts | Known.Session);

@@ -80,7 +80,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public AccountIndex IndexOf(string region, string account) => _accounts.GetOrAdd((region, account), _ => new AccountIndex());
 
-    public IEnumerable<string> RegionsOf(string account) => _regions.Keys.Where(region => KeysOf(region, account).Next("", 1).Length > 0);
+    public IEnumerable<string> RegionsOf(string account) => _regions.Keys.Where(region => KeysOf(region, account).Next(after: "", 1).Length > 0);
 
     public OrderedNames KeysOf(string region, string account) => IndexOf(region, account).KeyIds;
 
@@ -239,7 +239,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
                 _stores.TryRemove(KeyName.OfPath(path), out _);
                 break;
             case ["kmip-clients", ..]:
-                Kmip.Put(path, null);
+                Kmip.Put(path, client: null);
                 break;
             case ["kmip-objects", var id]:
                 Kmip.RemoveObject(id);

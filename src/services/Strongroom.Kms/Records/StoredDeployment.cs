@@ -7,7 +7,7 @@ namespace Strongroom.Kms.Records;
 /// <param name="Identities">Null unless servers of release 0.1 have shared this store, and the import is not finished.</param>
 internal sealed record StoredDeployment(DeploymentHead? Head, RecordSet Records, IdentitiesRecord? Identities)
 {
-    public static StoredDeployment Empty { get; } = new(null, RecordSet.Empty, null);
+    public static StoredDeployment Empty { get; } = new(Head: null, RecordSet.Empty, Identities: null);
 
     /// <summary>Applies a change; null deletes. Returns this object itself for a path of another kind.</summary>
     public StoredDeployment With(string path, object? record) =>

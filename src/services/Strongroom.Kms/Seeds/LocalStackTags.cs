@@ -44,7 +44,7 @@ internal static class LocalStackTags
             var given = TypedBase64.Decode(text);
             return spec.SecretLength switch
             {
-                null => SeedMaterial.Read(spec, null, PemEncoding.WriteString("PRIVATE KEY", given)),
+                null => SeedMaterial.Read(spec, material: null, PemEncoding.WriteString("PRIVATE KEY", given)),
                 { } length when given.Length == length => given,
 
                 // LocalStack also takes shorter keys. HMAC pads its key with zeros (RFC 2104), so the MACs are the same.

@@ -35,7 +35,7 @@ internal static class TrailEvent
         .Kms.Operations.Values.Select(model => KeyValuePair.Create(model.Name, Describe(model)))
         .Concat(
             Enum.GetValues<Strongroom.Kmip.Operation>()
-                .Select(kmip => KeyValuePair.Create(KmipTable.EventName(kmip), new Operation(null, KmipTable.IsReadOnly(kmip), [])))
+                .Select(kmip => KeyValuePair.Create(KmipTable.EventName(kmip), new Operation(Model: null, KmipTable.IsReadOnly(kmip), [])))
         )
         .ToFrozenDictionary(StringComparer.Ordinal);
 

@@ -62,7 +62,7 @@ internal sealed class ConsoleCalls(
     private DelegatedAnswer LogRefusedLogin(DelegatedCall call)
     {
         var logged = new ConsoleEvent(call, caller: null);
-        logged.Finish(new DelegatedAnswer(null, "LoginRefused", call.Input.Text("Cause"), Guid.NewGuid().ToString()), time.GetUtcNow());
+        logged.Finish(new DelegatedAnswer(Output: null, "LoginRefused", call.Input.Text("Cause"), Guid.NewGuid().ToString()), time.GetUtcNow());
         trail.Append(logged.Json);
         return new DelegatedAnswer([]);
     }
@@ -115,8 +115,8 @@ internal sealed class ConsoleCalls(
                 }),
             // These operations only write an event.
             new ConsoleApi("signin")
-                .With("ConsoleLogin", "Method", null, _ => [])
-                .With("ConsoleLogout", "", null, _ => []),
+                .With("ConsoleLogin", "Method", resource: null, _ => [])
+                .With("ConsoleLogout", members: "", resource: null, _ => []),
             new ConsoleApi("cloudtrail").With(
                 "LookupEvents",
                 "Limit User? Key? KeyIds? Action? Request? Show? From? Until?",
@@ -124,15 +124,15 @@ internal sealed class ConsoleCalls(
                 (call, cancel) => control.AskAsync(ControlRequests.LookUpEvents, ForwardedCall.Of(call), cancel)
             ),
             new ConsoleApi("strongroom")
-                .With("DescribeDeployment", "", _ => "*", DescribeDeploymentAsync)
-                .With("ListApplications", "", ApplicationOperations.ResourceOf, applications.ListAsync)
+                .With("DescribeDeployment", members: "", _ => "*", DescribeDeploymentAsync)
+                .With("ListApplications", members: "", ApplicationOperations.ResourceOf, applications.ListAsync)
                 .With("DescribeApplication", "Name WithKeys?", ApplicationOperations.ResourceOf, applications.DescribeAsync)
-                .With("ListRegions", "", null, ListRegions)
-                .With("VerifyTrail", "", _ => "*", (_, cancel) => control.AskAsync(ControlRequests.VerifyTrail, cancel))
+                .With("ListRegions", members: "", resource: null, ListRegions)
+                .With("VerifyTrail", members: "", _ => "*", (_, cancel) => control.AskAsync(ControlRequests.VerifyTrail, cancel))
                 .With("CreateSessionCredentials", "NotAfter", _ => "*", new ConsoleCredentials(identities, time).Issue)
                 // Sessions are in the console's memory, so only these permissions are checked here.
-                .With("ListSessions", "", _ => "*", _ => [])
-                .With("EndSession", "", _ => "*", _ => []),
+                .With("ListSessions", members: "", _ => "*", _ => [])
+                .With("EndSession", members: "", _ => "*", _ => []),
         ];
     }
 
@@ -170,13 +170,13 @@ internal sealed class ConsoleCalls(
             var current = identities.Read();
             if (!_files.Exist || DelegatedCalls.CallerOf(call, current.Record) is not { } caller)
             {
-                return new DelegatedAnswer(null, "AccessDeniedException", "The console is off, or your user or role no longer exists.");
+                return new DelegatedAnswer(Output: null, "AccessDeniedException", "The console is off, or your user or role no longer exists.");
             }
 
             var prefix = call.Permission?.Split(':')[0] ?? call.Api;
             if (served().Concat(ownApis.Value).FirstOrDefault(api => api.Model.SigningName == prefix) is not { } api)
             {
-                return new DelegatedAnswer(null, "ServiceUnavailable", "The endpoint does not serve. Try again, or run: strongroom status");
+                return new DelegatedAnswer(Output: null, "ServiceUnavailable", "The endpoint does not serve. Try again, or run: strongroom status");
             }
 
             var isCall = call.Kind == DelegatedKind.Call;
@@ -195,7 +195,7 @@ internal sealed class ConsoleCalls(
         }
         catch (AwsException away)
         {
-            return new DelegatedAnswer(null, away.Code, away.Message);
+            return new DelegatedAnswer(Output: null, away.Code, away.Message);
         }
         catch (Exception failure)
         {
@@ -205,7 +205,7 @@ internal sealed class ConsoleCalls(
                 log.CallFailed(failure, call.Api, call.Operation);
             }
 
-            return new DelegatedAnswer(null, "InternalFailure", $"{call.Operation} failed. To see the cause, run: strongroom logs --hsm servers");
+            return new DelegatedAnswer(Output: null, "InternalFailure", $"{call.Operation} failed. To see the cause, run: strongroom logs --hsm servers");
         }
     }
 }

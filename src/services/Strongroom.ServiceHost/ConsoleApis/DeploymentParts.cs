@@ -59,7 +59,7 @@ internal static class DeploymentParts
         var localServers = status.Kms is null ? 0 : 1;
         foreach (var server in enrolled.Length > localServers ? enrolled : [])
         {
-            yield return Part("server", $"KMS server {server.Name}", server.IsLagging ? "Behind" : "Enrolled", "", server.Cluster);
+            yield return Part("server", $"KMS server {server.Name}", server.IsLagging ? "Behind" : "Enrolled", detail: "", server.Cluster);
         }
 
         foreach (var server in status.Servers)

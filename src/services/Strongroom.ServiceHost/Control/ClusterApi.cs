@@ -96,7 +96,7 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
         }
         finally
         {
-            Publish(null);
+            Publish(open: null);
             await leaving.CancelAsync();
             await working;
             var poll = new PollTimer(TimeSpan.MaxValue);
@@ -174,13 +174,14 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
         }
     }
 
-    // Returns the condition keys that the API adds. The input is unchecked: the console asks about non-operations too.
+    // Returns the condition keys that the API adds or replaces. The input is not validated, because the console also asks
+    // about permissions that no operation of the API has.
     private Dictionary<string, string[]> ReadConditions(CloudHsmService api, ForwardedCall forwarded)
     {
         var call = forwarded.ToCall(api.Model.SigningName, _files.Identities.Read(), time.GetUtcNow());
-        var common = call.Rights.Context.ToDictionary();
+        var before = call.Rights.Context.ToDictionary();
         api.AddConditions(call);
-        return call.Rights.Context.Where(pair => common.GetValueOrDefault(pair.Key) != pair.Value).ToDictionary();
+        return call.Rights.Context.Where(pair => !ReferenceEquals(before.GetValueOrDefault(pair.Key), pair.Value)).ToDictionary();
     }
 
     private bool IsAccount(string account)

@@ -30,7 +30,7 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
         var local = address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any) ? new IPEndPoint(IPAddress.Loopback, bound.Port) : bound;
         var unknown = new UnknownCallers(EndpointFiles.Administrator, DevelopmentRecord.Read(folder.Layout).Region);
         var port = new SharedPort(folder.Layout, () => _period.Started.Task, loggers.CreateLogger("api"));
-        await using var web = WebServer.Create(bound, null, AnswerAsync, loggers, socket, port.AcceptAsync);
+        await using var web = WebServer.Create(bound, tls: null, AnswerAsync, loggers, socket, port.AcceptAsync);
         await web.StartAsync(stop);
         try
         {

@@ -13,7 +13,7 @@ internal sealed class DeployedClusters(Layout layout, ControlPlaneClient control
         var described = await control.AskAsync(ControlRequests.DescribeCluster, id, cancel);
         if (described is not { IsActive: true })
         {
-            return described is null ? null : new CustomerCluster(IsActive: false, described.Zones, "", "", null);
+            return described is null ? null : new CustomerCluster(IsActive: false, described.Zones, TrustAnchor: "", Lineage: "", Hsms: null);
         }
 
         var access = await control.AskAsync(ControlRequests.ReachCluster, id, cancel);

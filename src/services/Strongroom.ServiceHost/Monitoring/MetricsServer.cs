@@ -54,7 +54,7 @@ internal sealed class MetricsServer(
             return false;
         }
 
-        await using var server = LazyWebServer.Start(new IPEndPoint(served, EndpointRecord.MetricsPort), null, AnswerAsync, loggers, load: _load);
+        await using var server = LazyWebServer.Start(new IPEndPoint(served, EndpointRecord.MetricsPort), tls: null, AnswerAsync, loggers, load: _load);
         while (IsStillAt(served))
         {
             await Background.PauseAsync(Interval, time, cancel);

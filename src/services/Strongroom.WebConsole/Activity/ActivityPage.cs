@@ -72,7 +72,7 @@ internal static class ActivityPage
                     "To include the audit logs of a cluster's HSMs, log in to that cluster as an admin or an auditor. Keys are shown with their present alias."
                 )
             ),
-            Export("CSV", null),
+            Export("CSV", format: null),
             Export("JSON", "json")
         );
         return new Page(Section, Section, Join(Verification(timeline.Verification), list))

@@ -35,7 +35,7 @@ internal static class ApprovalsTab
         var hint = Hint("A change that needs approvals appears here when somebody requests it in the console or with a command.");
         return Join(
             waiting.Length == 0 ? Card("Nothing waits for approval", hint) : Join(waiting),
-            When(tokens.Length > 0, Card("All quorum tokens of the HSM", Table(["Requested by", "Service", "Approvals needed", "Expires"], rows, "")))
+            When(tokens.Length > 0, Card("All quorum tokens of the HSM", Table(["Requested by", "Service", "Approvals needed", "Expires"], rows, empty: "")))
         );
     }
 
@@ -158,9 +158,9 @@ internal static class ApprovalsTab
     /// <summary>The steps of an approver: download the token file, sign it, and upload it.</summary>
     public static Html SigningForm(ShownCluster cluster, ClusterLogin login, string item, string file) =>
         Join(
-            Actions(LinkButton(cluster.Change("token", "", item), $"Download {file}")),
+            Actions(LinkButton(cluster.Change("token", operation: "", item), $"Download {file}")),
             Code($"strongroom approve {file} --as {ShellWord.Quote(login.User)} --key KEY_FILE"),
-            Form.Of(cluster.Change("approve", "", item), Form.Submit("Approve"), Field.File("Signed token file", "token"))
+            Form.Of(cluster.Change("approve", operation: "", item), Form.Submit("Approve"), Field.File("Signed token file", "token"))
         );
 
     // An admin's token blocks the next request for the same service. A crypto user can't delete tokens, but can have
@@ -234,6 +234,6 @@ internal static class ApprovalsTab
                 Hint("To approve, download the token file, sign it on your machine, and upload it. The command shows what your signature allows."),
                 SigningForm(cluster, login, entry.Id, "approval.token")
             ),
-            When(login == entry.Login, Form.Button("Withdraw", cluster.Change("withdraw", "", entry.Id)))
+            When(login == entry.Login, Form.Button("Withdraw", cluster.Change("withdraw", operation: "", entry.Id)))
         );
 }

@@ -30,7 +30,7 @@ internal static class ClusterRequests
             throw new RefusedException("This token file belongs to another request. Download the file of this request, and sign it.");
         }
 
-        var approval = new ApproveRequestRequest(request.Id, login.User, ApprovalsTab.SignatureOf(file, login), "");
+        var approval = new ApproveRequestRequest(request.Id, login.User, ApprovalsTab.SignatureOf(file, login), Answer: "");
         var reply = await login.Client.CallAsync<ApproveRequestRequest, ApproveRequestReply>(approval, visit.Cancel);
         var wait = PendingRequests.WaitOf(reply.Request); // null if the request no longer waits
         visit.EventDetails["State"] = wait is null ? "approved" : "waiting";
@@ -65,7 +65,7 @@ internal static class ClusterRequests
         Card(
             $"Request {request.Number}",
             Join(
-                Table(["It permits"], request.Acts.Split('\n').Select(operation => new Html?[] { ApprovalText.OfOperation(operation) }), ""),
+                Table(["It permits"], request.Acts.Split('\n').Select(operation => new Html?[] { ApprovalText.OfOperation(operation) }), empty: ""),
                 Facts(
                     ("Code", OperationTexts.Code(request.Acts)),
                     ("Approvals", Below($"{(long)request.Missing} missing", request.Approvers)),

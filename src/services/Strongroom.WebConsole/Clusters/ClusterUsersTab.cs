@@ -71,7 +71,7 @@ internal static class ClusterUsersTab
         return new ClusterChange(
             $"require {value} approvals for {service.Text.ToLowerInvariant()}",
             needed,
-            () => login.Client.GenerateQuorumTokenAsync(QuorumService.Quorum, null),
+            () => login.Client.GenerateQuorumTokenAsync(QuorumService.Quorum, key: null),
             () => login.Client.SetQuorumValueAsync(number, value)
         )
         {

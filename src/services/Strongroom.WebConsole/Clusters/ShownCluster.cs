@@ -33,7 +33,7 @@ internal sealed record ShownCluster(JsonNode Details)
     }
 
     public static async Task<ShownCluster[]> ListAsync(Visit visit) =>
-        [.. (await ListAllAsync(visit, "Clusters", null)).Select(found => new ShownCluster(found)).Where(cluster => cluster.State != "DELETED")];
+        [.. (await ListAllAsync(visit, "Clusters", region: null)).Select(found => new ShownCluster(found)).Where(cluster => cluster.State != "DELETED")];
 
     /// <param name="what">Clusters or Backups.</param>
     /// <param name="region">Null for the session's region.</param>

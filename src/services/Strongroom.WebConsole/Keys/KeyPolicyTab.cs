@@ -11,7 +11,7 @@ internal static class KeyPolicyTab
             policy = await ReadAsync(visit, key.Name);
             return Form.Of(
                 key.Change("PutKeyPolicy"),
-                Join(Form.Submit("Preview changes", "", To("key/preview", key.Name)), Form.Submit("Save policy")),
+                Join(Form.Submit("Preview changes", style: "", To("key/preview", key.Name)), Form.Submit("Save policy")),
                 Field.Hidden("shown", Logins.Secrets.Hash(policy)),
                 Field.Editor("Policy in JSON", "policy", InLines(policy), rows: Math.Clamp(InLines(policy).AsSpan().Count('\n') + 2, 12, 30))
             );

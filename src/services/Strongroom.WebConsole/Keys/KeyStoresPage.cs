@@ -58,7 +58,7 @@ internal static class KeyStoresPage
             "Create an external key store",
             Change("create-external"),
             Field.Text("Name", "name"),
-            ProxyFields(null)
+            ProxyFields(proxy: null)
         );
         var isChanging = states.Any(state => state.EndsWith("ING", StringComparison.Ordinal)); // such as CONNECTING
         return new Page(Section, Section, stores.Length == 0 ? noStores : Join(stores.Select(Show)))

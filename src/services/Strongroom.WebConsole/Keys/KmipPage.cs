@@ -75,7 +75,7 @@ internal static class KmipPage
 
     private static Html? Links(Visit visit, JsonNode page)
     {
-        return Pager(visit.IsSet("after") ? After(null) : null, page["NextMarker"] is null ? null : After(page.Text("NextMarker")));
+        return Pager(visit.IsSet("after") ? After(marker: null) : null, page["NextMarker"] is null ? null : After(page.Text("NextMarker")));
 
         string After(string? marker) => To(visit.Path, ("scope", visit["scope"]), ("show", visit["show"]), ("after", marker));
     }

@@ -49,7 +49,7 @@ internal static class NewKeyPage
             people.Many("Key administrators", "administrator", "They manage the key. They can also change its policy."),
             KeyUsers.Fields(people)
         );
-        var buttons = Join(Form.Submit("Create key"), Form.Submit("Show the policy", "", "keys/new/policy"));
+        var buttons = Join(Form.Submit("Create key"), Form.Submit("Show the policy", style: "", "keys/new/policy"));
         return new Page(KeyListPage.Section, "Create a key", Form.Of("keys/new", buttons, Columns(Card("Key", key), Card("Access", access))))
         {
             Parent = (KeyListPage.Section, "keys"),

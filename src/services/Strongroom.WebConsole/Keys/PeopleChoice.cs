@@ -24,7 +24,7 @@ internal sealed class PeopleChoice((string Arn, string Name)[] all)
         new Fragment((await ReadAsync(visit)).Matches(visit["field"], visit["type"] == "radio" ? "radio" : "checkbox", visit["text"]));
 
     /// <param name="name">The field of the form that gets the chosen ARN.</param>
-    public Html? One(string legend, string name) => Group(legend, name, "radio", "");
+    public Html? One(string legend, string name) => Group(legend, name, "radio", hint: "");
 
     /// <param name="name">The field of the form that gets the chosen ARNs.</param>
     public Html? Many(string legend, string name, string hint) => Group(legend, name, "checkbox", hint);

@@ -58,7 +58,7 @@ internal static class AccountPage
     private static bool NeedsCurrent(Visit visit) => visit.Session.Method != BrowserSession.ByAddress;
 
     private static async Task<bool> ProvesCurrentAsync(Visit visit, string userId) =>
-        visit.Site.Attempts.TryCount(userId, "") && await LoginPages.IsRightAsync(visit, userId, visit.Exact("current"), visit["current-code"]);
+        visit.Site.Attempts.TryCount(userId, address: "") && await LoginPages.IsRightAsync(visit, userId, visit.Exact("current"), visit["current-code"]);
 
     private static Html LoginForm(Visit visit)
     {

@@ -17,7 +17,7 @@ internal static class AddressLogin
         }
 
         var form = Form.Of("login/once", Form.Submit("Log in"), Field.Hidden("code", visit["code"]), Hint("This address works once."));
-        return Task.FromResult<Reply>(new Page("", $"Log in as {person.Name}", form));
+        return Task.FromResult<Reply>(new Page(Section: "", $"Log in as {person.Name}", form));
     }
 
     public static async Task<Reply> UseAsync(Visit visit)

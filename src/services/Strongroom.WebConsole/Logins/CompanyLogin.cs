@@ -92,7 +92,7 @@ internal static class CompanyLogin
     {
         if (visit.Site.Attempts.TryCount($"company {name}", address: ""))
         {
-            var session = LoginPages.NewSession(visit, new Person("", name, "", "", name), BrowserSession.ByProvider, TimeSpan.Zero);
+            var session = LoginPages.NewSession(visit, new Person("", name, Account: "", Arn: "", name), BrowserSession.ByProvider, TimeSpan.Zero);
             await visit.CallsOf(session).LogRefusedLoginAsync(cause);
         }
 

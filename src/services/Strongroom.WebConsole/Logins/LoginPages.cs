@@ -44,7 +44,7 @@ internal static class LoginPages
             Hint("No password yet? Ask an administrator for a one-time address, or run this on the server:"),
             Code("strongroom console login")
         );
-        return Task.FromResult<Reply>(new Page("", "Log in", body));
+        return Task.FromResult<Reply>(new Page(Section: "", "Log in", body));
     }
 
     public static async Task<Reply> WithPasswordAsync(Visit visit)
@@ -81,7 +81,7 @@ internal static class LoginPages
         var calls = visit.CallsOf(NewSession(visit, person, BrowserSession.ByPassword, TimeSpan.Zero));
         var outcome = new OperationOutcome("ConsoleLogin", [], "LoginRefused", "The password or the code is wrong, or the user must wait.");
         var input = new JsonObject { ["Method"] = BrowserSession.ByPassword };
-        _ = Task.Run(() => calls.RunOperationAsync("signin:ConsoleLogin", null, input, visit.Site.Region, () => Task.FromResult(outcome)));
+        _ = Task.Run(() => calls.RunOperationAsync("signin:ConsoleLogin", permission: null, input, visit.Site.Region, () => Task.FromResult(outcome)));
     }
 
     public static async Task<Reply> LogOutAsync(Visit visit)

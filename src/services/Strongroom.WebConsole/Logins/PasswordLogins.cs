@@ -27,7 +27,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     // Longer than a commit usually takes.
     private static readonly TimeSpan RefusalTakes = TimeSpan.FromMilliseconds(250);
 
-    private static readonly Login Nobody = new("", new byte[16], Iterations, new byte[32], new byte[20], 0, 0, default);
+    private static readonly Login Nobody = new(UserId: "", new byte[16], Iterations, new byte[32], new byte[20], 0, 0, default);
 
     private static readonly RecordKind<Login> Logins = new(EarlierReleases.ConsoleLogins, ConsoleJson.Default.Login, login =>
         $"{login.UserId}/{login.Machine}"

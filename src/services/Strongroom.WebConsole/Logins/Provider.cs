@@ -46,7 +46,7 @@ internal sealed class Provider(ProviderSettings settings) : IDocumentRetriever, 
             ? address
             : throw new RefusedException($"The identity provider's endpoint '{endpoint}' is not an https URL.");
 
-    public async Task<string> GetDocumentAsync(string address, CancellationToken cancel) => (await GetAsync(address, null, cancel)).ToJsonString();
+    public async Task<string> GetDocumentAsync(string address, CancellationToken cancel) => (await GetAsync(address, accessToken: null, cancel)).ToJsonString();
 
     public async Task<JsonObject> GetAsync(string address, string? accessToken, CancellationToken cancel)
     {

@@ -44,7 +44,7 @@ internal static class Withdrawals
         using var deadline = new CancellationTokenSource(SweepWithin, site.Time);
         try
         {
-            await Task.WhenAll(site.Sessions.All.Select(session => CheckAsync(site, session, null, deadline.Token)));
+            await Task.WhenAll(site.Sessions.All.Select(session => CheckAsync(site, session, calls: null, deadline.Token)));
         }
         catch (Exception failed)
             when (failed is RefusedException or OperationCanceledException or IdentityException or IOException or UnauthorizedAccessException)

@@ -11,7 +11,7 @@ internal static class Field
         );
 
     public static Html OneTimeCode(string label, string name, bool required = true) =>
-        Labelled(label, "", $"""<input name="{name}" inputmode="numeric" autocomplete="one-time-code"{When(required, $" required")}>""");
+        Labelled(label, hint: "", $"""<input name="{name}" inputmode="numeric" autocomplete="one-time-code"{When(required, $" required")}>""");
 
     public static Html Optional(string label, string name, string value = "", string hint = "") => Text(label, name, value, hint, required: false);
 
@@ -59,7 +59,7 @@ internal static class Field
     public static Html Hidden(string name, string value) => $"""<input type="hidden" name="{name}" value="{value}">""";
 
     /// <summary>A time in the reader's zone. The script sends it in UTC.</summary>
-    public static Html Moment(string label, string name, string utc) => Labelled(label, "", $"""<input type="datetime-local">{Hidden(name, utc)}""");
+    public static Html Moment(string label, string name, string utc) => Labelled(label, hint: "", $"""<input type="datetime-local">{Hidden(name, utc)}""");
 
     /// <summary>For operations that can't be undone. <see cref="Visit.RequireConfirmation"/> checks the text.</summary>
     public static Html Confirmation(string name) => Text($"Type {name} to confirm", "confirmation");

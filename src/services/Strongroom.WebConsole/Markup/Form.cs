@@ -25,7 +25,7 @@ internal static class Form
 
     public static Html Download(string text, string address) => $"""<a data-needs="{address}" class="button" href="{address}">{text}</a>""";
 
-    public static Html Dialog(string text, string title, string action, params Html?[] fields) => Dialog(text, "", title, action, fields);
+    public static Html Dialog(string text, string title, string action, params Html?[] fields) => Dialog(text, style: "", title, action, fields);
 
     /// <summary>Like <see cref="Dialog(string, string, string, Html[])"/>, for operations that destroy something or take access away.</summary>
     public static Html Danger(string text, string title, string action, params Html?[] fields) => Dialog(text, "danger", title, action, fields);

@@ -10,7 +10,7 @@ internal static class RegionMenu
     {
         var others = (await ListAsync(visit)).Where(region => region != visit.Region);
         var buttons = others.Select(region => Form.Button(region, To("account/region", ("to", region), ("next", section))));
-        var typed = Form.Of(To("account/region", ("next", section)), Form.Submit("Change region", ""), Field.Text("Another region", "region"));
+        var typed = Form.Of(To("account/region", ("next", section)), Form.Submit("Change region", style: ""), Field.Text("Another region", "region"));
         return $"""<details class="regions"><summary>{Quiet("Region")} {visit.Region}</summary><div>{buttons}{typed}</div></details>""";
     }
 

@@ -53,7 +53,7 @@ internal static class DeletionPreview
             Join(
                 Notice("warn", $"Nothing is deleted yet. This deletion {effect} of this account."),
                 Join(gaps.Select(gap => Hint(gap))),
-                When(keys.Count > 0, Table(["Key", "Named in", "Loses"], rows, "")),
+                When(keys.Count > 0, Table(["Key", "Named in", "Loses"], rows, empty: "")),
                 When(kind == "User", Hint("The user also loses the keys of the roles that they can assume. These are not listed.")),
                 When(keys.Count > MaxShown, Hint($"The table shows the first {MaxShown} keys.")),
                 Form.Of(

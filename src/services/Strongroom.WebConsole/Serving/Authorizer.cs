@@ -70,7 +70,7 @@ internal static class Authorizer
             try
             {
                 reply = await route.Run(visit);
-                return reply is Done { Tone: "bad" } failed ? Outcome("Refused", failed.Message) : Outcome(null, "");
+                return reply is Done { Tone: "bad" } failed ? Outcome("Refused", failed.Message) : Outcome(code: null, message: "");
             }
             catch (Exception failure)
             {

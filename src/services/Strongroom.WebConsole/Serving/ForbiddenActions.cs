@@ -37,7 +37,7 @@ internal static partial class ForbiddenActions
     {
         var path = address.Split('?')[0];
         var query = QueryHelpers.ParseQuery(address[path.Length..]);
-        var route = Routes.Find("POST", path, Value("do") ?? "") ?? Routes.Find("GET", path, "");
+        var route = Routes.Find("POST", path, Value("do") ?? "") ?? Routes.Find("GET", path, operationText: "");
         if (route?.Access.Permissions is not [var permission, ..])
         {
             return null;

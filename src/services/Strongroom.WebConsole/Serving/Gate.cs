@@ -144,7 +144,7 @@ internal sealed class Gate(Site site)
         {
             var cause =
                 $"This form came from '{request.Headers.Origin}', but the console's address is {origin}. Open the console there, or run: strongroom console enable --public-url URL";
-            return Problem(visit, StatusCodes.Status403Forbidden, "", Notice("bad", cause));
+            return Problem(visit, StatusCodes.Status403Forbidden, title: "", Notice("bad", cause));
         }
 
         if (route is { Access.Kind: RouteAccess.Guard.Open })

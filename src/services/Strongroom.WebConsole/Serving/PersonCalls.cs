@@ -10,19 +10,19 @@ internal sealed class PersonCalls(Site site, BrowserSession session, string addr
     /// <summary>Calls an API. Members that are null are left out.</summary>
     /// <exception cref="RefusedException">The API refused, or its server does not run.</exception>
     public Task<JsonObject> CallAsync(string operation, JsonObject input, string region, CancellationToken cancel) =>
-        AskAsync(CallOf(operation, input, region), null, cancel);
+        AskAsync(CallOf(operation, input, region), action: null, cancel);
 
     /// <summary>Checks a permission for the resource that the input names.</summary>
     /// <exception cref="RefusedException">The person does not have it, or the server does not run.</exception>
     public Task RequireAsync(string permission, JsonObject input, string region, CancellationToken cancel) =>
-        AskAsync(CallOf(permission, input, region) with { Kind = DelegatedKind.Check, Permission = permission }, null, cancel);
+        AskAsync(CallOf(permission, input, region) with { Kind = DelegatedKind.Check, Permission = permission }, action: null, cancel);
 
     /// <summary>Returns the refusal that a call would certainly get, or else null. Nothing is logged.</summary>
     /// <param name="resource">Only the member that names the resource.</param>
     public async Task<RefusedException?> ForecastAsync(string permission, JsonObject resource, string region, CancellationToken cancel)
     {
         var call = CallOf(permission, resource, region) with { Kind = DelegatedKind.Forecast };
-        var answer = await DelegationSocket.AskAsync(site.Files.Socket, call, null, cancel);
+        var answer = await DelegationSocket.AskAsync(site.Files.Socket, call, operation: null, cancel);
         return answer is { Output: null } ? new RefusedException(answer.Message, answer.Code) : null;
     }
 
@@ -35,7 +35,7 @@ internal sealed class PersonCalls(Site site, BrowserSession session, string addr
     public Task LogRefusedLoginAsync(string cause)
     {
         var call = CallOf("signin:ConsoleLogin", new() { ["Method"] = session.Method, ["Cause"] = cause }, session.Region);
-        return DelegationSocket.AskAsync(site.Files.Socket, call with { Kind = DelegatedKind.RefusedLogin }, null, CancellationToken.None);
+        return DelegationSocket.AskAsync(site.Files.Socket, call with { Kind = DelegatedKind.RefusedLogin }, operation: null, CancellationToken.None);
     }
 
     private DelegatedCall CallOf(string name, JsonObject input, string region) =>

@@ -54,18 +54,20 @@ internal sealed class RouteAccess
 
     public bool IsRegional => Permissions.Any(permission => permission.Split(':')[0] is "kms" or "cloudhsm");
 
-    public static RouteAccess Open(string reason) => new(Guard.Open, [], null, reason, null);
+    public static RouteAccess Open(string reason) => new(Guard.Open, [], quorum: null, reason, logged: null);
 
-    public static RouteAccess Session(string reason, string? logged = null) => new(Guard.Session, [], null, reason, logged);
+    public static RouteAccess Session(string reason, string? logged = null) => new(Guard.Session, [], quorum: null, reason, logged);
 
     public static RouteAccess Api(string permission, params string[] optional) =>
-        new(Guard.Api, [permission, .. optional], null, "AWS's APIs have no approvals.", null);
+        new(Guard.Api, [permission, .. optional], quorum: null, "AWS's APIs have no approvals.", logged: null);
 
-    public static RouteAccess Console(string permission, string? logged) => new(Guard.Console, [permission], null, "Only clusters have quorums.", logged);
+    public static RouteAccess Console(string permission, string? logged) =>
+        new(Guard.Console, [permission], quorum: null, "Only clusters have quorums.", logged);
 
-    public static RouteAccess Cluster(string permission, string? logged, string whyNoQuorum) => new(Guard.Cluster, [permission], null, whyNoQuorum, logged);
+    public static RouteAccess Cluster(string permission, string? logged, string whyNoQuorum) =>
+        new(Guard.Cluster, [permission], quorum: null, whyNoQuorum, logged);
 
-    public static RouteAccess Cluster(string permission, string logged, QuorumService quorum) => new(Guard.Cluster, [permission], quorum, "", logged);
+    public static RouteAccess Cluster(string permission, string logged, QuorumService quorum) => new(Guard.Cluster, [permission], quorum, reason: "", logged);
 
     public bool AllowsCall(string api, string operation) =>
         Kind != Guard.Open && (DelegatedCall.IsReading(operation) || (Kind == Guard.Api && Permissions.Contains($"{api}:{operation}")));

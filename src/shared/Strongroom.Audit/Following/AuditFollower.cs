@@ -96,12 +96,12 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
         if (_entries.Take(record) is { } entry && entry.Event.Sequence > Last)
         {
             Last = entry.Event.Sequence;
-            items.Add(new FollowedItem(entry, null));
+            items.Add(new FollowedItem(entry, Head: null));
         }
         else if (record is HeadRecord head && head.Sequence > _lastHeadSequence && _entries.Opening is { } log)
         {
             _lastHeadSequence = head.Sequence;
-            items.Add(new FollowedItem(null, new AuditHead(log.Cluster, log.Hsm, log.Reboot, head.Sequence, head.Chain, head.Time, head.Signature)));
+            items.Add(new FollowedItem(Entry: null, new AuditHead(log.Cluster, log.Hsm, log.Reboot, head.Sequence, head.Chain, head.Time, head.Signature)));
         }
     }
 

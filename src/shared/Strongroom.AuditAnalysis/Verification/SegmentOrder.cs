@@ -43,7 +43,7 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
         if (opening.Segment > 1)
         {
             state.MissingStart = new(Before: null, After: opening);
-            state.Missing = new CutRecord(opening.Segment - 1, opening.FirstSequence - 1, opening.Before, default, "");
+            state.Missing = new CutRecord(opening.Segment - 1, opening.FirstSequence - 1, opening.Before, default, Reason: "");
             state.Expected = opening.FirstSequence;
             return;
         }

@@ -18,7 +18,7 @@ public static unsafe class BlockCipher
         bool padding,
         ReadOnlySpan<byte> input,
         Span<byte> output
-    ) => Run(algorithm, true, key, iv, padding, input, output, out var written) ? written : throw LibCrypto.Failure("Encryption");
+    ) => Run(algorithm, encrypts: true, key, iv, padding, input, output, out var written) ? written : throw LibCrypto.Failure("Encryption");
 
     /// <summary>Decrypts, or unwraps a key. On failure the output is cleared.</summary>
     /// <param name="key">16, 24 or 32 bytes.</param>

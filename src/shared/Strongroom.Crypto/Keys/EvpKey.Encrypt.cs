@@ -87,12 +87,13 @@ public sealed unsafe partial class EvpKey
 
     // Runs RSA without padding, and then checks the padding separately. If libcrypto did both at once, version 3.2 and later (and older
     // versions that distributions patched) would return a made-up plaintext for wrong padding, and failed decryptions could not be counted.
+    // Returns whether RSA itself has succeeded. A wrong padding shows only in the length, which is then -1.
     private bool ReadPkcs1(ReadOnlySpan<byte> input, SecretBuffer message, out int length)
     {
         var size = SignatureSize;
         using var encoded = SecretBuffer.Allocate(size);
         var isRead = Run(RsaEncryption.Raw, encrypts: false, input, encoded.Span, out _);
-        length = LibCrypto.RSA_padding_check_PKCS1_type_2(message.Pointer, size, encoded.Pointer, size, size); // -1 if the padding is wrong
+        length = LibCrypto.RSA_padding_check_PKCS1_type_2(message.Pointer, size, encoded.Pointer, size, size);
         LibCrypto.ERR_clear_error();
         return isRead;
     }

@@ -28,7 +28,7 @@ public sealed unsafe partial class EvpKey
         fixed (byte* start = seed)
         {
             var key = LibCrypto.EVP_PKEY_new_raw_private_key_ex(LibCrypto.Context, curve.Name, null, start, RawCurve.KeySize);
-            return new EvpKey(LibCrypto.Must(key, "EVP_PKEY_new_raw_private_key_ex"), null) { Raw = curve };
+            return new EvpKey(LibCrypto.Must(key, "EVP_PKEY_new_raw_private_key_ex"), curve: null) { Raw = curve };
         }
     }
 
@@ -40,7 +40,7 @@ public sealed unsafe partial class EvpKey
         fixed (byte* start = point)
         {
             var key = LibCrypto.EVP_PKEY_new_raw_public_key_ex(LibCrypto.Context, curve.Name, null, start, RawCurve.KeySize);
-            return new EvpKey(LibCrypto.Must(key, "EVP_PKEY_new_raw_public_key_ex"), null) { Raw = curve };
+            return new EvpKey(LibCrypto.Must(key, "EVP_PKEY_new_raw_public_key_ex"), curve: null) { Raw = curve };
         }
     }
 

@@ -78,7 +78,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     /// <summary>Throws if the HSM refuses the key. Imports it as a session key, so that nothing is stored.</summary>
     public async Task ProbeAsync(ImportTemplate wanted)
     {
-        var probe = await ImportAsync(wanted with { Required = [Flag(Cka.Token, false), .. wanted.Required] });
+        var probe = await ImportAsync(wanted with { Required = [Flag(Cka.Token, isOn: false), .. wanted.Required] });
         await target.DestroyAsync(probe);
     }
 
@@ -86,7 +86,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     public async Task<List<string>> DescribeOthersAsync(ulong stored)
     {
         List<string> notes = [];
-        WireAttribute[] ofClass = [Number(Cka.Class, key.Class), Flag(Cka.Token, true)];
+        WireAttribute[] ofClass = [Number(Cka.Class, key.Class), Flag(Cka.Token, isOn: true)];
 
         // Copies are recognized by their public key, which a secret key does not have.
         var isSecretKey = key.PublicKey is null;
@@ -191,7 +191,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     // The HSM computes the new key's MAC with a session key.
     private async Task<byte[]?> TryOwnMacAsync(ulong mechanism)
     {
-        WireAttribute[] ofSession = [Flag(Cka.Token, false), Flag(Cka.Extractable, false), Flag(Cka.Sign, true)];
+        WireAttribute[] ofSession = [Flag(Cka.Token, isOn: false), Flag(Cka.Extractable, isOn: false), Flag(Cka.Sign, isOn: true)];
         var probe = await ImportAsync(new(ofSession, []));
         var mac = await target.TryMacAsync(probe, mechanism);
         await target.DestroyAsync(probe);

@@ -30,7 +30,7 @@ public sealed class AnswerDeadline : IDisposable
 
     /// <summary>Uses the system's clock.</summary>
     public AnswerDeadline(TimeSpan limit, CancellationToken cancel)
-        : this(limit, null, cancel) { }
+        : this(limit, time: null, cancel) { }
 
     internal AnswerDeadline(TimeSpan limit, TimeProvider time, Func<double>? readShare, CancellationToken cancel)
     {

@@ -21,7 +21,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
     private static readonly TimeSpan ChangeWithin = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan DefragmentWithin = TimeSpan.FromMinutes(10);
 
-    private readonly EtcdLocation _location = new([], "", ca, certificate, key);
+    private readonly EtcdLocation _location = new([], Name: "", ca, certificate, key);
     private readonly ConcurrentDictionary<string, MemberConnection> _connections = new(StringComparer.Ordinal);
 
     /// <returns>Null if the member does not answer.</returns>

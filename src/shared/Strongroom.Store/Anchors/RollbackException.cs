@@ -4,7 +4,7 @@ namespace Strongroom.Store.Anchors;
 public sealed class RollbackException : UnacceptedStoreException
 {
     public RollbackException(HeadPosition anchor, HeadPosition store, string found)
-        : base($"The store was rolled back: this HSM's anchor is at {anchor}, the store is at {store}; {found}.", null)
+        : base($"The store was rolled back: this HSM's anchor is at {anchor}, the store is at {store}; {found}.", acceptable: null)
     {
         Anchor = anchor;
         Store = store;

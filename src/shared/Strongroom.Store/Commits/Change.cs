@@ -19,5 +19,5 @@ public readonly record struct Change(string Path, ReadOnlyMemory<byte>? Content)
 
     public static Change Put(string path, ReadOnlyMemory<byte> content) => new(path, content);
 
-    public static Change Delete(string path) => new(path, null);
+    public static Change Delete(string path) => new(path, Content: null);
 }

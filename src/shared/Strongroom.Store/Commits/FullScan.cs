@@ -100,7 +100,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
 
         Task<ReadPage> ReadAsync(string? after)
         {
-            var request = new ReadRequest("", at, after, store.RecordsPerScanPage) { Buffer = buffers[pages++ % 2] };
+            var request = new ReadRequest(Prefix: "", at, after, store.RecordsPerScanPage) { Buffer = buffers[pages++ % 2] };
             return head.Head.Records < MinRecordsForAllCores
                 ? store.ReadAsync(request, cancel).AsTask()
                 : Task.Run(() => store.ReadAsync(request, cancel).AsTask(), cancel);
@@ -262,7 +262,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         {
             return; // The consumer had no records before this scan.
         }
-        var deleted = given.Paths.Where(path => index.Find(path) is null).Select(path => new RecordChange(path, 0, null, null)).ToList();
+        var deleted = given.Paths.Where(path => index.Find(path) is null).Select(path => new RecordChange(path, 0, Content: null, Prepared: null)).ToList();
         if (deleted.Count > 0)
         {
             give(deleted);

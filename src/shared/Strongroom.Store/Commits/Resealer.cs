@@ -66,7 +66,7 @@ public sealed class Resealer
         }
         if (_page.Count == 0)
         {
-            var page = await _store.ReadAsync(new("", After: _next, Limit: PageRecords), cancel);
+            var page = await _store.ReadAsync(new(Prefix: "", After: _next, Limit: PageRecords), cancel);
             _page = new(page.Records ?? []);
             _next = page.Next;
         }

@@ -96,7 +96,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         _index = scan.Index;
         SetCurrent(scan.Head);
         AdvanceAnchor();
-        _watch = store.Watch("", scan.At);
+        _watch = store.Watch(prefix: "", scan.At);
     }
 
     /// <summary>
@@ -260,7 +260,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         }
         await Watch.DisposeAsync();
         _index = scan.Index;
-        _watch = store.Watch("", scan.At);
+        _watch = store.Watch(prefix: "", scan.At);
         _ownRevision = Revision.None;
         Show(_differences, scan.Head.Position);
         _differences = [];

@@ -53,7 +53,7 @@ internal sealed unsafe partial class SqliteRoom(SqliteConnection connection, Sql
         var bytes = (SqliteDatabase.Number(connection, "PRAGMA page_count") + (grows ? SparePages : 0)) * _pageSize;
         if ((grows && IsFull()) || Control(SizeHint, &bytes) != 0)
         {
-            throw new StoreFullException(files.Database, null);
+            throw new StoreFullException(files.Database, inner: null);
         }
     }
 

@@ -49,7 +49,10 @@ internal sealed unsafe partial class TpmConnection : IDisposable
         var running = Task.Factory.StartNew(Work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         return Task.WaitAny([running], AnswerWithin) == 0
             ? running.GetAwaiter().GetResult()
-            : throw new TpmException($"the TPM {device} did not answer within {AnswerWithin.TotalSeconds:0} s. Check whether another program uses it", true);
+            : throw new TpmException(
+                $"the TPM {device} did not answer within {AnswerWithin.TotalSeconds:0} s. Check whether another program uses it",
+                isTemporary: true
+            );
 
         T Work()
         {

@@ -73,11 +73,11 @@ public sealed class BackupCheck
         }
         catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
         {
-            var problem = new BackupProblem(BackupProblemKind.Unreadable, $"the backups of {cluster.Cluster} can't be checked: {broken.Message}", true)
+            var problem = new BackupProblem(BackupProblemKind.Unreadable, $"the backups of {cluster.Cluster} can't be checked: {broken.Message}", IsFault: true)
             {
                 Origin = broken.Message,
             };
-            return new BackupStatus(cluster.Cluster, "", null, null, [problem]);
+            return new BackupStatus(cluster.Cluster, Region: "", Store: null, Last: null, [problem]);
         }
     }
 

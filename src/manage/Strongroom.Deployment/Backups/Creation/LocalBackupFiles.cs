@@ -173,7 +173,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         var fetched = _regions.PrepareFileOf(backup) + ".fetched";
         try
         {
-            var hash = await repository.DownloadAsync(backup.Backup + RegionUpload.Ending, null, fetched, cancel);
+            var hash = await repository.DownloadAsync(backup.Backup + RegionUpload.Ending, version: null, fetched, cancel);
             if (!backup.MatchesHash(hash))
             {
                 throw new RefusalException($"{backup.Backup} is damaged in its repository.");

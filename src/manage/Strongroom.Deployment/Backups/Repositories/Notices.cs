@@ -64,7 +64,7 @@ internal static class Notices
             return;
         }
 
-        if (!(await repository.ReadSmallAsync(name, null, cancel)).AsSpan().SequenceEqual(content))
+        if (!(await repository.ReadSmallAsync(name, version: null, cancel)).AsSpan().SequenceEqual(content))
         {
             throw new IOException($"The copy of {name} was damaged when it was read back.");
         }

@@ -32,7 +32,7 @@ internal static class Transfers
         catch (OverwriteRefusedException)
         {
             // An interrupted attempt may have stored the same content.
-            if (await repository.HashAsync(name, null, Stream.Null, cancel) == hash)
+            if (await repository.HashAsync(name, version: null, Stream.Null, cancel) == hash)
             {
                 return hash;
             }
@@ -40,7 +40,7 @@ internal static class Transfers
             throw;
         }
 
-        if (await repository.HashAsync(name, null, Stream.Null, cancel) != hash)
+        if (await repository.HashAsync(name, version: null, Stream.Null, cancel) != hash)
         {
             throw new IOException($"The copy of {name} was damaged when it was read back.");
         }

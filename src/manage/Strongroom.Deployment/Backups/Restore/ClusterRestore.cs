@@ -205,7 +205,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
 
     private async Task LoadAsync(CancellationToken cancel)
     {
-        CryptographicOperations.ZeroMemory(input.RootsPassphrase);
+        CryptographicOperations.ZeroMemory(input.RootsPassphrase); // Only the earlier step "certify" needs it.
         UpdateJournal(_ =>
             new(BackupFingerprint.Of(input.Path), _options.WithoutKms, _options.WithoutRegionStore) { Id = Path.GetFileNameWithoutExtension(input.Path) }
         );
@@ -214,7 +214,8 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         {
             var (path, options) = _copies.Make(input.Path, file => ServiceUnit.CanRead(layout, file));
             var loading = new BackupLoading(layout, Cluster, commands) { IsByOperator = true };
-            if (await loading.RunAsync(layout.Hsm(Hsm.Id), path, options, cancel))
+            var isLoaded = await loading.RunAsync(layout.Hsm(Hsm.Id), path, options, cancel);
+            if (isLoaded)
             {
                 return;
             }
@@ -224,7 +225,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
             _copies.Delete();
         }
 
-        // If an earlier run was killed during the load, the HSM may have finished by itself.
+        // The HSM also refuses if it has continued the load of a killed run. After a load, its state is Unaccepted.
         var description = await _clusters.DescribeHsmAsync(Hsm, cancel);
         if ((HsmState)description.State != HsmState.Unaccepted)
         {

@@ -55,5 +55,5 @@ public sealed record RestoreOptions(string? RootKey, IPAddress? Address, bool Wi
     }
 
     /// <summary>The choices for a copy that must not write to the repository and the receivers of the original.</summary>
-    public static RestoreOptions ForTrial(string? rootKey) => new(rootKey, null, WithoutKms: false, WithoutRegionStore: true, ReplaceEndpoint: false);
+    public static RestoreOptions ForTrial(string? rootKey) => new(rootKey, Address: null, WithoutKms: false, WithoutRegionStore: true, ReplaceEndpoint: false);
 }

@@ -88,7 +88,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
         try
         {
             using var repository = BackupRepositories.Open(place);
-            var hash = await repository.DownloadAsync(name, null, file, cancel);
+            var hash = await repository.DownloadAsync(name, version: null, file, cancel);
             HasOtherHash = !entry.MatchesHash(hash);
             if (BackupFile.Read(file) is not { RootOfTrust: RootsOfTrust.InFile, Hsm: var maker })
             {

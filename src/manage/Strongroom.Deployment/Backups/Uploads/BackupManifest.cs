@@ -73,7 +73,7 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
 
     /// <summary>Reads a backup's current manifest, and checks it as <see cref="Parse"/> does.</summary>
     public static async Task<BackupManifest> ReadAsync(IBackupRepository repository, string id, CancellationToken cancel) =>
-        Parse(await repository.ReadSmallAsync(id + Ending, null, cancel), id);
+        Parse(await repository.ReadSmallAsync(id + Ending, version: null, cancel), id);
 
     public byte[] Write() => JsonSerializer.SerializeToUtf8Bytes(this, ManifestJson.Default.BackupManifest);
 

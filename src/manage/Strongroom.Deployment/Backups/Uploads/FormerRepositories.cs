@@ -129,7 +129,7 @@ internal sealed class FormerRepositories(Layout layout, string region)
         var copy = _files.DownloadOf(backup);
         try
         {
-            var hash = await from.DownloadAsync(backup.Backup + RegionUpload.Ending, null, copy, cancel);
+            var hash = await from.DownloadAsync(backup.Backup + RegionUpload.Ending, version: null, copy, cancel);
             if (backup.MatchesHash(hash))
             {
                 if (backup.IsAnnounced)

@@ -138,10 +138,10 @@ public sealed class ListedBackup
             }
             catch (IOException failed)
             {
-                return new(id, null, files, $"the repository did not return its card: {failed.Message}") { IsUnread = true };
+                return new(id, manifest: null, files, $"the repository did not return its card: {failed.Message}") { IsUnread = true };
             }
         }
 
-        return new(id, null, files, fault);
+        return new(id, manifest: null, files, fault);
     }
 }

@@ -27,7 +27,7 @@ public static class MoveNotice
                     var notice = files.GetValueOrDefault(cluster.Key + Ending);
                     if (notice is { Bytes: > 0 } && !cluster.Any(backup => backup.Arrived - notice.Written > OutdatedAfter))
                     {
-                        var place = Encoding.UTF8.GetString(await repository.ReadSmallAsync(notice.Name, null, cancel)).Trim();
+                        var place = Encoding.UTF8.GetString(await repository.ReadSmallAsync(notice.Name, version: null, cancel)).Trim();
                         progress.Warning(
                             $"Warning: a notice in {record.Store} says that the backups of {Show(cluster.Key)} have moved to \"{Show(place)}\". "
                                 + "So those here may be outdated. The notice is not authenticated: compare it with your checklist."

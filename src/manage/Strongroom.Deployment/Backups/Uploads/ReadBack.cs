@@ -13,13 +13,13 @@ internal static class ReadBack
     /// <exception cref="IOException">The repository does not return the files.</exception>
     public static async Task<string?> FindDamageAsync(IBackupRepository repository, BackupEntry backup, byte[] regionKey, CancellationToken cancel)
     {
-        var hash = await repository.HashAsync(backup.Backup + RegionUpload.Ending, null, Stream.Null, cancel);
+        var hash = await repository.HashAsync(backup.Backup + RegionUpload.Ending, version: null, Stream.Null, cancel);
         if (!backup.MatchesHash(hash))
         {
             return "its content has changed";
         }
 
-        var text = await repository.ReadSmallAsync(backup.Backup + BackupManifest.Ending, null, cancel);
+        var text = await repository.ReadSmallAsync(backup.Backup + BackupManifest.Ending, version: null, cancel);
         try
         {
             var manifest = BackupManifest.Parse(text, backup.Backup);

@@ -8,5 +8,5 @@ namespace Strongroom.Deployment.Backups.Uploads;
 /// <param name="Unreadable">Why a backup can't be used; empty if all can be used.</param>
 public sealed record RegionSnapshot(BackupEntry[] Found, string[] Gone, string Unreadable)
 {
-    public static RegionSnapshot Nothing { get; } = new([], [], "");
+    public static RegionSnapshot Nothing { get; } = new([], [], Unreadable: "");
 }

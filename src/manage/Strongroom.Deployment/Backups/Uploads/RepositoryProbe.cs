@@ -77,7 +77,7 @@ internal static class RepositoryProbe
     {
         var id = $"backup-{ResourceName.Draw()}";
         var secret = RandomNumberGenerator.GetBytes(ProbeBytes);
-        var entry = new BackupEntry(id, "", EndpointRecord.DefaultRegion, ClusterId.New().Value, "", "FIPS", BackupState.Creating, default)
+        var entry = new BackupEntry(id, Account: "", EndpointRecord.DefaultRegion, ClusterId.New().Value, HsmType: "", "FIPS", BackupState.Creating, default)
         {
             Hsm = HsmId.New().Value,
         };
@@ -85,7 +85,7 @@ internal static class RepositoryProbe
         try
         {
             await repository.UploadAsync(name, BackupManifest.Of(entry, secret, key).Write(), cancel);
-            BackupManifest.Parse(await repository.ReadSmallAsync(name, null, cancel), id).CheckRootKey(key);
+            BackupManifest.Parse(await repository.ReadSmallAsync(name, version: null, cancel), id).CheckRootKey(key);
         }
         finally
         {

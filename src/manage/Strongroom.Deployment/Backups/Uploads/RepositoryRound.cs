@@ -208,6 +208,6 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
             Sharing = new(),
         };
 
-        static int SizeOf(BackupEntry entry) => new BackupManifest(BackupManifest.CurrentFormat, entry, null).Write().Length;
+        static int SizeOf(BackupEntry entry) => new BackupManifest(BackupManifest.CurrentFormat, entry, RootKey: null).Write().Length;
     }
 }

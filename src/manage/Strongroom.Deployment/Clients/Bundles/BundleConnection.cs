@@ -24,7 +24,7 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
             bundle = IsKey(probe, next) ? bundle with { ClusterKey = next } : bundle;
         }
 
-        await using var client = Connect(bundle, ClusterTrust.FromKeys(bundle.ClusterKey, null));
+        await using var client = Connect(bundle, ClusterTrust.FromKeys(bundle.ClusterKey, nextClusterKeySha256: null));
         var answer = await AskAsync(client, bundle, cancel);
         if (!IsKey(answer, bundle.ClusterKey))
         {

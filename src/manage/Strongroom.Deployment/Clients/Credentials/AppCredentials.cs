@@ -198,7 +198,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     {
         try
         {
-            return (await admin!.Client.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, 0, ""), cancel)).FormerPasswordEnds;
+            return (await admin!.Client.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, 0, NewOwner: ""), cancel)).FormerPasswordEnds;
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
         {

@@ -23,7 +23,7 @@ public sealed class AppDescription(Layout layout)
         {
             do
             {
-                page = await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, keys.LastOrDefault().Key, ""), cancel);
+                page = await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, keys.LastOrDefault().Key, NewOwner: ""), cancel);
                 keys.AddRange(page.Keys);
             } while (page.More);
         }

@@ -36,7 +36,7 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
         }
 
         var names = users.Select(user => user.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        all.AddRange(iamUsers.Values.Where(user => !IsPerson(user, names, records!)).Select(user => new Application(user.Name, null, user)));
+        all.AddRange(iamUsers.Values.Where(user => !IsPerson(user, names, records!)).Select(user => new Application(user.Name, CryptoUser: null, user)));
         return [.. all.Where(application => !IsReserved(application.Name)).OrderBy(application => application.Name, StringComparer.OrdinalIgnoreCase)];
     }
 

@@ -19,7 +19,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     private readonly ClusterControl _clusters = new(layout);
 
     /// <summary>Makes an HSM use the approvals of a request in place of passwords.</summary>
-    public static WireAdminWord[] Credentials => [new("", default, null)];
+    public static WireAdminWord[] Credentials => [new(User: "", default, Signature: null)];
 
     /// <summary>The address at which admins reach the cluster, if their bundles have no working one.</summary>
     public IPAddress? NewAddress { get; init; }
@@ -39,7 +39,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     }
 
     public Task<WirePendingRequest?> FindAsync(string operations, CancellationToken cancel) =>
-        AskAsync(new(operations, "", (ulong)QuorumService.Cluster, Create: false), cancel);
+        AskAsync(new(operations, Question: "", (ulong)QuorumService.Cluster, Create: false), cancel);
 
     /// <param name="question">A certificate signing request for the admin who has the roots; or empty.</param>
     public async Task<WirePendingRequest> OpenAsync(string operations, string question, QuorumService service, CancellationToken cancel) =>

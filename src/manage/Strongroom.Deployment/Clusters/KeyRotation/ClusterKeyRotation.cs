@@ -130,8 +130,14 @@ public sealed class ClusterKeyRotation(
     // Waits a limited time until the HSMs have confirmed the new key. KeptUntil is 0 until then.
     private async Task AwaitHsmsAsync(CancellationToken cancel)
     {
+        var status = await ReadAsync(cancel);
         var poll = new PollTimer(HsmsConfirmWithin, time);
-        var status = await poll.ReadUntilAsync(() => ReadAsync(cancel), next => next.KeptUntil != 0, cancel);
+        while (status.KeptUntil == 0 && !poll.IsOver)
+        {
+            await poll.PauseAsync(cancel);
+            status = await ReadAsync(cancel);
+        }
+
         progress.Done($"all records of {cluster} are encrypted under the new cluster key");
         ClusterKeyStatus.ReportOldKeys(cluster, status.Lacking, status.KeptUntil, progress);
     }

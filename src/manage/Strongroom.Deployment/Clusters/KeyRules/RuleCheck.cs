@@ -73,6 +73,6 @@ public static class RuleCheck
 
         RuleFinding Violation(string name, string reason) => new(key.Scope, key, name, IsViolation: true, reason);
 
-        RuleFinding Unknown(string name, string reason) => new(key.Scope, key, name, false, key.Refusal ?? reason);
+        RuleFinding Unknown(string name, string reason) => new(key.Scope, key, name, IsViolation: false, key.Refusal ?? reason);
     }
 }

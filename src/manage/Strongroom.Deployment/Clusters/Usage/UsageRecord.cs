@@ -8,7 +8,7 @@ public sealed record UsageRecord(int Format, UsageMark? Last, UsageMonth[] Month
     /// <summary>The format that this version writes. Newer formats are refused.</summary>
     public const int CurrentFormat = 1;
 
-    public static UsageRecord Empty { get; } = new(CurrentFormat, null, []);
+    public static UsageRecord Empty { get; } = new(CurrentFormat, Last: null, []);
 }
 
 /// <summary>A moment, by the machine's clock, which people can set, and by a clock that they can't set.</summary>

@@ -44,7 +44,7 @@ public sealed class HsmStateFolders(Layout layout)
     public static bool IsDraft(string folder)
     {
         var name = Path.GetFileName(folder).Split('.');
-        return File.Exists(MarkIn(folder)) || (name.Length == 2 && ResourceName.IsOf(name[0], "hsm-") && ResourceName.IsOf(name[1], ""));
+        return File.Exists(MarkIn(folder)) || (name.Length == 2 && ResourceName.IsOf(name[0], "hsm-") && ResourceName.IsOf(name[1], kind: ""));
     }
 
     public static void DeleteDraft(string folder) => Directory.Delete(folder, recursive: true);

@@ -29,5 +29,5 @@ public sealed record Finding(FindingKind Kind, string Subject, string Text, stri
     /// <summary>The error or the missing command behind it, if other rules can notice that too. Only the most severe kind with this origin is listed.</summary>
     internal string? Origin { get; init; }
 
-    public static Finding Passed(string text) => new(FindingKind.Passed, "", text, null);
+    public static Finding Passed(string text) => new(FindingKind.Passed, Subject: "", text, Remedy: null);
 }

@@ -72,13 +72,15 @@ internal sealed class ServersReader(Layout layout)
             if (files.Read() is not { } endpoint)
             {
                 var isLost = new KmsFiles(layout).HasServed && (!files.IsRemoved || MachineList.Find(layout) is not null);
-                return isLost ? new("", "", false, $"{files.RecordFile} is missing. Put back a copy, or run `strongroom endpoint enable`") : null;
+                return isLost
+                    ? new(Url: "", Region: "", IsServing: false, $"{files.RecordFile} is missing. Put back a copy, or run `strongroom endpoint enable`")
+                    : null;
             }
 
             // Until the KMS serves, its own state names the cause.
             if (endpoint.AwaitsCertificate && reports.GetValueOrDefault(ChildReport.KmsName)?.State == ChildState.Running)
             {
-                return new EndpointStatus(endpoint.Url, endpoint.Region, false, EndpointStatus.AwaitsCertificate) { IsAwaitingCertificate = true };
+                return new EndpointStatus(endpoint.Url, endpoint.Region, IsServing: false, EndpointStatus.AwaitsCertificate) { IsAwaitingCertificate = true };
             }
 
             return new EndpointStatus(endpoint.Url, endpoint.Region, report?.State == ChildState.Running, report?.Cause ?? trouble ?? "");
@@ -87,7 +89,7 @@ internal sealed class ServersReader(Layout layout)
         {
             var cause = broken is RefusalException { Remedy: { } remedy } ? $"{broken.Message.TrimEnd('.')}. {remedy.TrimEnd('.')}" : broken.Message;
             var code = CodeIfRunning(reports.GetValueOrDefault(ChildReport.EndpointName));
-            return new EndpointStatus("", "", false, cause) { Code = code };
+            return new EndpointStatus(Url: "", Region: "", IsServing: false, cause) { Code = code };
         }
     }
 
@@ -99,7 +101,10 @@ internal sealed class ServersReader(Layout layout)
             var files = new KmsFiles(layout);
             if (files.HasServed && !files.HasRecord)
             {
-                return new KmsStatus("", false, $"{files.RecordFile} is missing. Put back a copy, or restore a backup") { Code = CodeIfRunning(report) };
+                return new KmsStatus(Cluster: "", IsServing: false, $"{files.RecordFile} is missing. Put back a copy, or restore a backup")
+                {
+                    Code = CodeIfRunning(report),
+                };
             }
 
             if (files.Read() is not { } kms)
@@ -117,7 +122,7 @@ internal sealed class ServersReader(Layout layout)
         }
         catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
         {
-            return new KmsStatus("", false, broken.Message) { Code = CodeIfRunning(report) };
+            return new KmsStatus(Cluster: "", IsServing: false, broken.Message) { Code = CodeIfRunning(report) };
         }
     }
 }

@@ -108,7 +108,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         // The two commands take files. The shell lines pass them through standard output and standard input.
         var application = await host.RunAsync(
             $"f=$(mktemp -d) && {ShellLine(enroll)} --out \"$f/application\" >&2 && cat \"$f/application\"; s=$?; rm -rf \"$f\"; exit $s",
-            "",
+            input: "",
             cancel
         );
         var sent = SentFile.Parse(Encoding.UTF8.GetBytes(application), $"The application of {host.Address}", SentJson.Default.SentApplication);
@@ -133,7 +133,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
     public async Task DeleteAsync(PoolHost host, string cluster, string hsm, CancellationToken cancel)
     {
         var delete = ShellLine("strongroom", "cluster", "delete", "--dir", host.Directory, "--cluster", cluster, "--yes");
-        await host.RunAsync($"if grep -qs {ShellLine(hsm)} {ShellLine(host.Directory + "/strongroom.json")}; then {delete} >&2; fi", "", cancel);
+        await host.RunAsync($"if grep -qs {ShellLine(hsm)} {ShellLine(host.Directory + "/strongroom.json")}; then {delete} >&2; fi", input: "", cancel);
         _file.Change(record => record with { Hsms = [.. record.Hsms.Where(placed => placed.Hsm != hsm)] });
     }
 

@@ -253,7 +253,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             {
                 if (view.HasCaughtUp(own) && !await IsAnyRestartingAsync(machines, cancel))
                 {
-                    list.Files.NoteLearner(false);
+                    list.Files.NoteLearner(isLearner: false);
                     await etcd.PromoteAsync(voter, listed.Id, cancel);
                     keeper.BeginStep("this machine's member of etcd votes from now on");
                 }
@@ -281,8 +281,8 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             }
         }
 
-        // Whether another machine is busy, or must still restart its member to load the certificates. A machine that
-        // is sealed or down does not count.
+        // Whether another machine is busy, or must still restart its member to load the certificates. A sealed machine
+        // counts only if it is busy.
         private async Task<bool> IsAnyRestartingAsync(IEnumerable<Machine> among, CancellationToken cancel)
         {
             var wantedTrust = MemberFiles.HashOf(MachineList.CertificatesOf(machines));

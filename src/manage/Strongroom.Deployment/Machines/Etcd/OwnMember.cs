@@ -50,7 +50,7 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
     {
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
         await view.RemoveAsync(etcd, own, machines, cancel);
-        SetPeers(null); // The supervisor runs no member without peers.
+        SetPeers(peers: null); // The supervisor runs no member without peers.
         await _supervisor.DropAsync([MemberProgram.Name], cancel);
         if (keepsData)
         {
@@ -63,7 +63,7 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         view = await MemberView.ReadAsync(etcd, machines, cancel);
         view.RequireVoter();
         list.Files.NoteLoaded(list.Files.ReadTrusted());
-        list.Files.NoteLearner(true);
+        list.Files.NoteLearner(isLearner: true);
         string NameOf(string peerUrl, string listedName) => peerUrl == own.PeerUrl ? own.Name : listedName;
         var peers = view.Listed.Select(member => $"{NameOf(member.PeerUrl, member.Name)}={member.PeerUrl}");
         SetPeers(string.Join(',', peers));

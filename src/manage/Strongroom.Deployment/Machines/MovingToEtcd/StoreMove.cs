@@ -120,7 +120,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
             if (HasKms)
             {
                 await NewEtcd.CopyAsync(_kms.Store, new ClusterStore(layout, Cluster).OfKms(location), cancel);
-                _kms.SetShared(true);
+                _kms.SetShared(isShared: true);
             }
         }
     }

@@ -232,7 +232,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         );
         foreach (var laterOperation in operations[1..])
         {
-            var opened = await requests.OpenAsync(laterOperation, "", QuorumService.Cluster, cancel);
+            var opened = await requests.OpenAsync(laterOperation, question: "", QuorumService.Cluster, cancel);
             if (PendingRequests.WaitOf(opened) is { } text)
             {
                 progress.Line($"The {text}.");

@@ -50,7 +50,7 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
         [
             .. from hsm in ownIds.Concat(KnownCluster.ElsewhereOf(layout, own).Select(place => place.Hsm))
             let machine = Array.Find(machines, candidate => candidate.Hsms.Contains(hsm))
-            select new JobMember(hsm, machine is { Hsms: [_] } ? machine.Name : hsm, ownIds.Contains(hsm), new("", hsm, "")),
+            select new JobMember(hsm, machine is { Hsms: [_] } ? machine.Name : hsm, ownIds.Contains(hsm), new(Name: "", hsm, JobId: "")),
         ];
     }
 
@@ -127,11 +127,13 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     /// <summary>Lets a failed job continue: deletes the parts that must begin again (null deletes a record).</summary>
     public void Resume(Job job) =>
         Shared.Change(records =>
-            records.Apply(ProgressOf(job, records).ListToRepeat().Select(member => new RecordWrite($"{JobPart.Kind.Folder}/{job.Name}/{member.Hsm}", null)))
+            records.Apply(
+                ProgressOf(job, records).ListToRepeat().Select(member => new RecordWrite($"{JobPart.Kind.Folder}/{job.Name}/{member.Hsm}", Content: null))
+            )
         );
 
     public void Cancel(Job job) =>
-        Shared.Change(records => Find(records, Job.Kind, job.Name) == job ? records.Apply([new($"{Job.Kind.Folder}/{job.Name}", null)]) : records);
+        Shared.Change(records => Find(records, Job.Kind, job.Name) == job ? records.Apply([new($"{Job.Kind.Folder}/{job.Name}", Content: null)]) : records);
 
     private Machine[] Machines => cluster.Member is null ? [] : new MachineList(layout, cluster).Known;
 

@@ -32,7 +32,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
     private bool _hasSucceeded;
 
     // Only RunAsync writes this. Each report is replaced as a whole, so that readers on other threads see values of the same moment.
-    private volatile ChildReport _report = new(program.Name, ChildState.Waiting, 0, 0, "");
+    private volatile ChildReport _report = new(program.Name, ChildState.Waiting, 0, 0, Cause: "");
 
     public ChildReport Report => _report;
 

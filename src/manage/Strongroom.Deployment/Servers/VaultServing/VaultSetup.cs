@@ -120,7 +120,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
 
         Change(all =>
         {
-            var secret = new VaultSecret(mount, id, kmsKey, null, time.GetUtcNow(), Records.Machine);
+            var secret = new VaultSecret(mount, id, kmsKey, Ciphertext: null, time.GetUtcNow(), Records.Machine);
             var isRepetition = VaultSecret.At(all, secret.Path).Any(other => HasDataKeyUnder(other, kmsKey));
             return isRepetition ? all : Add(all, secret);
         });

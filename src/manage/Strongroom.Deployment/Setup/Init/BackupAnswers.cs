@@ -26,7 +26,7 @@ internal static class BackupAnswers
 
         var record = RegionRecord
             .Parse(region, answers.Backups!, endpoint, answers.S3Region, answers.S3Credentials, folder)
-            .WithS3Options(answers.S3Ca, null, null);
+            .WithS3Options(answers.S3Ca, encryption: null, kmsKey: null);
         static string PlaceOf(RegionRecord repository) => repository.Bucket?.Name ?? repository.Store;
         if (present is null || PlaceOf(present) != PlaceOf(record))
         {

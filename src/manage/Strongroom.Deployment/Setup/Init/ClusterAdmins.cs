@@ -48,7 +48,7 @@ internal sealed class ClusterAdmins(
     public async Task<WireAdminWord[]> CredentialsAsync(HsmClient client, CancellationToken cancel)
     {
         var needed = (int)Math.Max(1, (await client.GetQuorumSettingsAsync(cancel)).Cluster);
-        return [.. answers.Admins!.Take(needed).Select(admin => new WireAdminWord(admin, Password(admin, isNew: false), null))];
+        return [.. answers.Admins!.Take(needed).Select(admin => new WireAdminWord(admin, Password(admin, isNew: false), Signature: null))];
     }
 
     /// <summary>Makes a change in a login. If the HSM opens a request for it, the admins approve that, and the change is repeated.</summary>

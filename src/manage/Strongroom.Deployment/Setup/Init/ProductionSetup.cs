@@ -204,7 +204,7 @@ public sealed class ProductionSetup(
     {
         // Only an unfinished set-up is checked. After it, other commands change the HSM but not the saved answers.
         var first = _clusters.Hsms(cluster).FirstOrDefault();
-        if (first is not null && new Journal(Layout).Find(Command, "") is null)
+        if (first is not null && new Journal(Layout).Find(Command, cluster: "") is null)
         {
             return;
         }

@@ -70,7 +70,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
     internal static MachinesStatus OfRemoved(Machine own)
     {
         const string Silent = MachineStatus.Silent;
-        var row = new MachineStatus(own.Name, own.Zone, own.Address, Silent, Silent, Silent, null, "it was removed from the cluster");
+        var row = new MachineStatus(own.Name, own.Zone, own.Address, Silent, Silent, Silent, Version: null, "it was removed from the cluster");
         row = row with { Remedy = MachineList.HowToBeginAgain };
         return new([row], SpareMachines: -1, OffSiteBackup: null, Alarm: null) { IsRemoved = true };
     }

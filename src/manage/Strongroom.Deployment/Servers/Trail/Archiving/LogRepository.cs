@@ -65,7 +65,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
         return (await repository.ListAsync(withVersions: false, cancel)).Select(file => file.Written).DefaultIfEmpty().Max();
     }
 
-    public async Task<string[]> ListSourcesAsync(CancellationToken cancel) => FoldersIn(await ListAsync("", cancel));
+    public async Task<string[]> ListSourcesAsync(CancellationToken cancel) => FoldersIn(await ListAsync(source: "", cancel));
 
     /// <summary>Returns the pieces of the finished files, and the names of the files that have a folder.</summary>
     public async Task<(List<LogPiece> Pieces, string[] Growing)> ListFilesAsync(string source, CancellationToken cancel)
@@ -107,7 +107,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
     /// <summary>Removes a log's folder and its marker file. Its other files must be deleted already.</summary>
     public async Task DeleteSourceAsync(string source, CancellationToken cancel)
     {
-        using var repository = Open("");
+        using var repository = Open(source: "");
         await repository.DeleteAsync(source + FolderEnding, cancel);
         if (record.Bucket is null)
         {

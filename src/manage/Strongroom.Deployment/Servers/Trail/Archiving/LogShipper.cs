@@ -138,7 +138,9 @@ internal sealed class LogShipper(LogRepository repository, string log)
         var name = Path.GetFileName(path);
         var total = LocalLogs.CountWritten(path);
         var pieces = _finished.GetValueOrDefault(name) ?? [];
-        var sentBytes = LogPiece.EndOf(pieces.Where(piece => piece.Total == total));
+
+        // Pieces with another total belong to a file of another length.
+        long? sentBytes = LogPiece.EndOf(pieces.Where(piece => piece.Total == total));
         if (sentBytes >= total)
         {
             return;
@@ -151,7 +153,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
             return;
         }
 
-        _finished[name] = [.. pieces, .. await PutAsync(path, sentBytes ?? 0, total, total, cancel)];
+        _finished[name] = [.. pieces, .. await PutAsync(path, start: sentBytes ?? 0, end: total, total, cancel)];
     }
 
     // The servers can rewrite the trail's files. The lines are a hash chain, so the last stored piece stands for all before it.

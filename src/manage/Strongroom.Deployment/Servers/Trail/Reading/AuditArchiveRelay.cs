@@ -23,7 +23,7 @@ public static class AuditArchiveRelay
         }
         catch (Exception failed) when (failed is RefusalException or IOException)
         {
-            listed = new([], failed.Message, null);
+            listed = new([], failed.Message, ExpiredBefore: null);
         }
 
         var archive = new AuditArchive

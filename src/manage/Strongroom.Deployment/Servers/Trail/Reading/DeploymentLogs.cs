@@ -124,7 +124,7 @@ public sealed class DeploymentLogs
     public LogGap[] PendingIn(DateTimeOffset since, DateTimeOffset until, DateTimeOffset asked)
     {
         var start = asked - AnchoredWithin;
-        var gap = new LogGap("", GapCause.Pending, $"Calls to other machines since {start:u} may not have arrived yet.") { Since = start };
+        var gap = new LogGap(Log: "", GapCause.Pending, $"Calls to other machines since {start:u} may not have arrived yet.") { Since = start };
         return HasOtherMachines && gap.Overlaps(since, until) ? [gap] : [];
     }
 
@@ -213,7 +213,7 @@ public sealed class DeploymentLogs
             "a caller had so many that they were only counted. `refusalsNotLogged` in `strongroom trail list --failures --json` has their number";
         return _counted is []
             ? []
-            : [LogGap.Of("", GapCause.Lost, "Some refused calls", _counted.Min(period => period.Since), _counted.Max(period => period.Until), Reason)];
+            : [LogGap.Of(log: "", GapCause.Lost, "Some refused calls", _counted.Min(period => period.Since), _counted.Max(period => period.Until), Reason)];
     }
 
     private IEnumerable<LogGap> FindUnknownLogs()
@@ -221,12 +221,12 @@ public sealed class DeploymentLogs
         foreach (var hsm in _anchoring.FindSilent(_ends.Anchors))
         {
             var text = $"The calls to the machine of {hsm} are missing, because its servers have not signed any. Start or upgrade them.";
-            yield return new("", GapCause.Unreachable, text);
+            yield return new(Log: "", GapCause.Unreachable, text);
         }
 
         if (Listing.Uncopied is { } uncopied)
         {
-            yield return new("", GapCause.Unreachable, $"Calls may be missing: {uncopied}.");
+            yield return new(Log: "", GapCause.Unreachable, $"Calls may be missing: {uncopied}.");
         }
 
         // Only the repository knows all logs from before a restore.
@@ -235,7 +235,7 @@ public sealed class DeploymentLogs
         var mayHaveOthers = HasOtherMachines || Logs.Length > 1 || !isOnlyOwnAnchored;
         if (cause is not null && mayHaveOthers)
         {
-            yield return new("", GapCause.Unreachable, $"Calls to the servers of other machines may be missing: {cause}.");
+            yield return new(Log: "", GapCause.Unreachable, $"Calls to the servers of other machines may be missing: {cause}.");
         }
     }
 }

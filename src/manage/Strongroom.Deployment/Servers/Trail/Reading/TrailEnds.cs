@@ -60,7 +60,14 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
     private IEnumerable<LogGap> FindUnsigned() =>
         from machine in OtherMachines
         where anchors is not null && machine.Hsms.Intersect(down).Any() && !machine.Hsms.Intersect(anchors.Select(anchor => anchor.Hsm)).Any()
-        select LogGap.Of("", GapCause.UnknownEnd, CallsTo(machine.Name), null, null, "it has signed none, and does not serve. Run `strongroom status`");
+        select LogGap.Of(
+            log: "",
+            GapCause.UnknownEnd,
+            CallsTo(machine.Name),
+            since: null,
+            until: null,
+            "it has signed none, and does not serve. Run `strongroom status`"
+        );
 
     private LogGap? FindGap(string id, DateTimeOffset expiredBefore)
     {
