@@ -3,7 +3,7 @@
 # The analyzers, and the checks of null values and of comments, only find warnings. They double the compiler's time, so the quick tier leaves them out.
 build_projects() {
     local project files='' options=()
-    [ "$tiers" != quick ] || options=(-p:RunAnalyzers=false -p:RunNullableAnalysis=false -p:GenerateDocumentationFile=false)
+    [ "$tiers" != quick ] || options=(-p:RunAnalyzers=false -p:Features=run-nullable-analysis=never -p:GenerateDocumentationFile=false)
     # The compiler then collects its garbage on one thread, and only after each 256 MiB.
     export DOTNET_gcServer=0 DOTNET_GCgen0size=10000000
     # Some CI images turn the compiler's server off, so each project starts a new compiler. Our server ends with the run.
