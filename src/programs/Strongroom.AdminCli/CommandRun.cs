@@ -29,6 +29,11 @@ internal static class CommandRun
 
         try
         {
+            if (TypedCommand.WouldCreateWithoutName(parsed))
+            {
+                return RefuseEmptyValues(parsed);
+            }
+
             if (await DeploymentOwner.RunAsync(parsed, args) is { } exitCode)
             {
                 return exitCode;
@@ -71,14 +76,20 @@ internal static class CommandRun
         catch (ArgumentException error) when (error.GetType() == typeof(ArgumentException) && TypedCommand.ListEmpty(parsed) is not [])
         {
             // .NET throws this for an empty path. The parser can't refuse empty values, because some options accept them.
-            var faults = TypedCommand.ListEmpty(parsed).Select(name => $"{name} is empty");
-            Screen.Error(string.Join(", ", faults), "Give it a value. In a script, check that the variable is set.");
+            return RefuseEmptyValues(parsed);
         }
         catch (Exception error) when (IsFailureOfEnvironment(error))
         {
             Screen.Error(error.Message, DeploymentOwner.NextStepAfter(error));
         }
 
+        return 1;
+    }
+
+    private static int RefuseEmptyValues(ParseResult parsed)
+    {
+        var faults = TypedCommand.ListEmpty(parsed).Select(name => $"{name} is empty");
+        Screen.Error(string.Join(", ", faults), "Give it a value. In a script, check that the variable is set.");
         return 1;
     }
 

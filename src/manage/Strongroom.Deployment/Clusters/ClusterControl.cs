@@ -146,7 +146,14 @@ public sealed class ClusterControl(Layout layout)
             hsms.AddRange(await new RemoteHsms(await ClientOptionsAsync(cluster, cancel)).DescribeAsync(hsms.Select(hsm => hsm.Hsm).ToHashSet(), cancel));
         }
 
-        return new ClusterDescription(cluster.Cluster, ApiState(states), cluster.Mode, cluster.Created, [.. hsms]);
+        return new ClusterDescription(cluster.Cluster, ApiState(states), cluster.Mode, cluster.Created, [.. hsms]) { IsCutOff = IsCutOff(cluster, states) };
+    }
+
+    /// <inheritdoc cref="ClusterDescription.IsCutOff"/>
+    public async Task<bool> IsCutOffAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var answers = await Task.WhenAll(BeginStateQueries(Hsms(cluster), cancel).Select(query => query.Asked));
+        return IsCutOff(cluster, [.. answers.Select(answer => answer.State)]);
     }
 
     /// <summary>Returns a client for the cluster that is not connected yet. It accepts no other server than the cluster itself.</summary>
@@ -286,6 +293,11 @@ public sealed class ClusterControl(Layout layout)
         Hsms(cluster) is [var first, ..] ? first : throw new RefusalException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster);
 
     // All HSMs are asked at the same time, because each one that hangs takes several seconds.
+    private bool IsCutOff(DeployedCluster cluster, List<HsmState> ownStates) =>
+        ownStates is not []
+        && ownStates.TrueForAll(state => state is HsmState.Sealed or HsmState.Failed or HsmState.Unaccepted)
+        && new ClusterStore(layout, cluster).IsEtcd;
+
     private (HsmRecord Hsm, Task<(HsmState State, string Cause)> Asked)[] BeginStateQueries(HsmRecord[] hsms, CancellationToken cancel) =>
         [.. hsms.Select(hsm => (hsm, StateAsync(hsm, cancel)))];
 

@@ -164,9 +164,20 @@ internal static class ClusterCommand
         if (parsed.WantsJson())
         {
             Results.Print(descriptions, PrintedJson.Default.ClusterDescriptionArray);
-            return;
+        }
+        else
+        {
+            PrintTables(layout, descriptions);
         }
 
+        foreach (var cluster in descriptions.Where(cluster => cluster.IsCutOff))
+        {
+            Results.WarnOfCutOffMachine(cluster.Cluster);
+        }
+    }
+
+    private static void PrintTables(Layout layout, ClusterDescription[] descriptions)
+    {
         Screen.Table(["cluster", "state", "mode", "created"], descriptions, Row);
         Screen.Line();
         var hsmRows =

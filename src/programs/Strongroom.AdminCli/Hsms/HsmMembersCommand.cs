@@ -108,12 +108,19 @@ internal static class HsmMembersCommand
         if (parsed.WantsJson())
         {
             Results.Print(cluster.Hsms, PrintedJson.Default.HsmDescriptionArray);
-            return;
+        }
+        else
+        {
+            Screen.Table(["HSM", "zone", "address", "state"], cluster.Hsms, RowOf);
+            ClusterCommand.ExplainStates(parsed.Layout(), cluster.Hsms);
         }
 
-        Screen.Table(["HSM", "zone", "address", "state"], cluster.Hsms, hsm =>
-            [hsm.Hsm, hsm.Zone, hsm.Address, new(hsm.State.ToText(), hsm.State == CloudHsmState.Active ? Tone.Good : Tone.Bad)]
-        );
-        ClusterCommand.ExplainStates(parsed.Layout(), cluster.Hsms);
+        if (cluster.IsCutOff)
+        {
+            Results.WarnOfCutOffMachine(cluster.Cluster);
+        }
     }
+
+    private static Cell[] RowOf(HsmDescription hsm) =>
+        [hsm.Hsm, hsm.Zone, hsm.Address, new(hsm.State.ToText(), hsm.State == CloudHsmState.Active ? Tone.Good : Tone.Bad)];
 }

@@ -32,7 +32,7 @@ internal static class AddReceiverCommand
                 "list",
                 "List the receivers to which this machine's HSMs send their audit logs.",
                 "strongroom audit receiver list",
-                List,
+                ListAsync,
                 Clusters.ClusterCommand.Cluster,
                 CommandLineOptions.Json
             ),
@@ -45,12 +45,17 @@ internal static class AddReceiverCommand
             )
         );
 
-    private static void List(ParseResult parsed)
+    private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var receivers = ReceiverDescription.ReadAll(parsed.Layout(), parsed.FindCluster());
+        var cluster = parsed.FindCluster();
+        var receivers = ReceiverDescription.ReadAll(parsed.Layout(), cluster);
         Results.Print(parsed, ["receiver", "kind", "server", "calls"], receivers, receiver =>
             [receiver.Name, receiver.Kind, receiver.Server, Cell.Flag(receiver.Calls)]
         );
+        if (await new ClusterControl(parsed.Layout()).IsCutOffAsync(cluster, cancel))
+        {
+            Results.WarnOfCutOffMachine(cluster.Cluster);
+        }
     }
 
     private static Task DeleteAsync(ParseResult parsed, CancellationToken cancel)

@@ -107,7 +107,8 @@ internal static class MachineCommand
     private static async Task ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         var status = await MachinesReader.ReadAsync(MachineList.Require(parsed.Layout()), cancel);
-        Results.Print(parsed, MachineTable.Headings, status.Machines, MachineTable.RowOf);
+        static Cell[] RowOf(MachineStatus machine) => [.. MachineTable.RowOf(machine), new(machine.Trouble ?? "", Tone.Bad)];
+        Results.Print(parsed, [.. MachineTable.Headings, "fault"], status.Machines, RowOf);
     }
 
     private static async Task RestartAsync(ParseResult parsed, CancellationToken cancel)

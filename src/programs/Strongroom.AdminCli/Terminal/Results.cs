@@ -102,6 +102,19 @@ internal static class Results
         }
     }
 
+    /// <summary>
+    /// Call this after printing a list, if no HSM of this machine serves. The list still succeeds, because released scripts read
+    /// a stopped machine's state from it. But <c>show</c> must not say that an entry does not exist.
+    /// </summary>
+    public static void WarnOfCutOffMachine(string cluster)
+    {
+        Screen.Warning($"This list may be incomplete or outdated, because no HSM of {cluster} serves on this machine.");
+        if (IsRedirected)
+        {
+            throw new RefusalException("This machine can't tell whether the entry exists.", "Run the command on another machine, or run `strongroom status`.");
+        }
+    }
+
     /// <summary>Converts the rows to objects. The heading <c>KMS key</c> becomes the name <c>kms_key</c>.</summary>
     public static JsonArray ToJson(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
     {

@@ -21,11 +21,11 @@ internal static class ShowCommands
         new("host", "host", "ADDRESS", "address", "10.0.0.12"),
         new("hsm", "HSM", "HSM", "hsm", "hsm-abcdefghijk"),
         new("iam access-key", "access key", "ID", "access_key_id", "AKIA…"),
-        new("iam group", "group", "GROUP", "group", "developers"),
+        new("iam group", "group", "GROUP", "group", "developers") { Matches = IsIamName },
         new("iam oidc-provider", "provider", "ISSUER", "provider", "https://issuer.example") { Matches = IsProvider },
         new("iam policy", "policy", "NAME", "name", "keys"),
-        new("iam role", "role", "NAME", "role", "backup"),
-        new("iam user", "IAM user", "NAME", "user", "alice"),
+        new("iam role", "role", "NAME", "role", "backup") { Matches = IsIamName },
+        new("iam user", "IAM user", "NAME", "user", "alice") { Matches = IsIamName },
         new("job", "open job", "JOB", "job", "shares"),
         new("kmip client", "client", "NAME", "name", "db1"),
         new("kmip object", "object", "ID", "id", "ID"),
@@ -72,7 +72,7 @@ internal static class ShowCommands
         }
         catch (RefusalException) when (entries is not [])
         {
-            // After it has listed the backups, `backup list` fails if another backup is unreadable.
+            // The list lacks other entries, for example because another backup is unreadable.
         }
 
         if (entries is [])
@@ -129,6 +129,8 @@ internal static class ShowCommands
         document.AsObject().Select(setting => new JsonObject { ["setting"] = setting.Key, ["value"] = $"{setting.Value}" });
 
     private static IEnumerable<JsonObject> KeyStoresOf(JsonNode document) => document["stores"]!.AsArray().OfType<JsonObject>();
+
+    private static bool IsIamName(string listed, string typed) => listed.Equals(typed, StringComparison.OrdinalIgnoreCase);
 
     private static bool IsProvider(string arn, string issuer) =>
         arn == issuer || arn.EndsWith($":oidc-provider/{issuer.Replace("https://", "", StringComparison.Ordinal)}", StringComparison.Ordinal);

@@ -105,6 +105,14 @@ internal static class TypedCommand
             select given is OptionResult option ? option.Option.Name : ((ArgumentResult)given).Argument.Name,
         ];
 
+    /// <summary>Whether an empty value would create files in the working directory, or a thing without a name.</summary>
+    public static bool WouldCreateWithoutName(ParseResult parsed)
+    {
+        var empty = ListEmpty(parsed);
+        var isCreation = parsed.CommandResult.Command.Name == "create";
+        return parsed.Action == parsed.CommandResult.Command.Action && (empty.Contains("--out") || (isCreation && empty.Contains("NAME")));
+    }
+
     // Returns the unknown options that the parser has taken as the value of an argument.
     // The argument "command" of `dev` and `help` is exempt, because it is a whole command line.
     private static IEnumerable<string> OptionsTakenAsArguments(ParseResult parsed)

@@ -90,6 +90,7 @@ internal static class Envelope
             HsmRefusedException refused => RefusalText.Of(refused),
             HsmUnreachableException or HsmNotTrustedException => e.Message,
             IOException or UnauthorizedAccessException or InvalidDataException or DllNotFoundException or PlatformNotSupportedException => e.Message,
+            ArgumentException { ParamName: "path" } => "A path is empty or not valid",
             OperationCanceledException => "Cancelled",
             _ => null,
         };

@@ -27,7 +27,7 @@ reader $ACCOUNT 1 listing
 $ strongroom iam user list --json
 "account": "$ACCOUNT", "user": "reader", "arn": "arn:aws:iam::$ACCOUNT:user/team/reader"
 "access_keys": [ "$KEY" ], "policies": [ "listing" ]
-$ strongroom iam user show reader
+$ strongroom iam user show READER
 user reader
 access keys $KEY policies listing
 ! admin

@@ -84,7 +84,7 @@ $ until strongroom status
 a a $FIRST
 b b $MACHINE_ADDRESS
 $ until strongroom machine list
-machine zone address store HSM APIs a a $FIRST
+machine zone address store HSM APIs fault a a $FIRST
 b b $MACHINE_ADDRESS
 $ until strongroom machine show b --json
 "machine": "b", "zone": "b", "address": "$MACHINE_ADDRESS"
@@ -136,7 +136,20 @@ $ echo 'the passphrase of the CAs' > phrase && cp -r safe locked
 $ openssl pkcs8 -topk8 -iter 1000 -in safe/owner-root.key -passout file:phrase -out locked/owner-root.key
 $ strongroom approve --key safe/zoe.key --request $CODE --ceremony locked --ceremony-passphrase-file phrase
 $ strongroom join $FIRST --token $TOKEN --zone c --machine c --address $MACHINE_ADDRESS --no-wait
+$ strongroom hsm list --dir a
+! may be incomplete
 $ power-off a
+$ strongroom hsm list --dir a
+2> This list may be incomplete or outdated
+$ strongroom cluster list --dir a --json
+2> This list may be incomplete or outdated
+! cut_off
+$ strongroom audit receiver list --dir a
+2> This list may be incomplete or outdated
+$ strongroom hsm show hsm-zzzzzzzzzzz --dir a
+2> can't tell whether the entry exists
+! There is no
+[exit 1]
 $ strongroom machine recover $ADMINS
 2> Then confirm that with: --off a
 [exit 1]

@@ -26,3 +26,12 @@ $ strongroom volume show ''
 2> FILE is empty
 2> check that the variable is set
 [exit 1]
+$ strongroom kmip client create db --user admin --out ''
+2> --out is empty
+[exit 1]
+$ strongroom vault token create '' --user admin
+2> NAME is empty
+[exit 1]
+$ strongroom audit receiver create '' --address ''
+2> --address is empty
+[exit 1]
