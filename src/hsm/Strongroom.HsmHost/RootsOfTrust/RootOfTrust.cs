@@ -60,7 +60,8 @@ internal abstract class RootOfTrust
                 await new PassphraseRootOfTrust(directory, hsm).StoreAsync(root, passphrase, cancel);
                 break;
             default:
-                (await DescribedRootOfTrust.PrepareAsync(directory, hsm, root, choice, passphrase, default, cancel)).Install();
+                var prepared = await DescribedRootOfTrust.PrepareAsync(directory, hsm, root, choice, passphrase, default, cancel);
+                prepared.Install();
                 _ = TpmLeftovers.RemoveUnused(directory);
                 break;
         }
@@ -121,5 +122,6 @@ internal abstract class RootOfTrust
             _ => throw new StateException($"a root of trust '{name}' is not known to this program"),
         };
 
+    // The secret is either the combined shares or the secret from the external key, so both are tried.
     private static RootKey? OpenSlot(ShareSlot slot, ReadOnlySpan<byte> secret, string hsm) => slot.TryOpen(secret, hsm) ?? slot.External?.TryOpen(secret, hsm);
 }

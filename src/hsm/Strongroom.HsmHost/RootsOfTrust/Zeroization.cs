@@ -33,10 +33,10 @@ internal static class Zeroization
     {
         var mark = Encoding.UTF8.GetBytes($"on {now.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)} UTC {reason}\n");
         TryCreate(directory, MarkItem, mark);
-        var trouble = DestroyRootKey(directory);
+        var tpmFailure = DestroyRootKey(directory);
         Shred(directory, [.. Directory.EnumerateFiles(directory, "*.sealed*").Select(path => Path.GetFileName(path))]);
         TryCreate(directory, MarkItem, mark); // If the disk was full, it has room now.
-        return trouble;
+        return tpmFailure;
     }
 
     /// <summary>Destroys the root key: first its part in the TPM, then its files.</summary>

@@ -55,7 +55,8 @@ internal sealed record AuditSettings
     public bool IsSameAs(AuditSettings other)
     {
         var hasSameReceivers = Forward.ToHashSet().SetEquals(other.Forward);
-        return hasSameReceivers && this with { Forward = other.Forward } == other;
+        var hasSameOtherFields = this with { Forward = other.Forward } == other; // Records compare lists by reference.
+        return hasSameReceivers && hasSameOtherFields;
     }
 
     /// <param name="forwarded">Returns the number of the last event that a receiver has.</param>

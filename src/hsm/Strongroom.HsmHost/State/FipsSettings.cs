@@ -24,8 +24,11 @@ internal sealed record FipsSettings
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Certificate { get; set; }
 
-    public string Describe() =>
-        $"{FipsModule.Loaded?.Name} {FipsModule.Loaded?.Version}{(Certificate is { } number ? $", certificate {number} as stated by the operator" : "")}";
+    public string Describe()
+    {
+        var certificate = Certificate is { } number ? $", certificate {number} as stated by the operator" : "";
+        return $"{FipsModule.Loaded?.Name} {FipsModule.Loaded?.Version}{certificate}";
+    }
 
     /// <summary>Returns why these settings are not valid, or null if they are.</summary>
     public string? Check() =>

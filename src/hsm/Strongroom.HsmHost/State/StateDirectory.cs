@@ -14,11 +14,11 @@ internal sealed partial class StateDirectory : IDisposable
     private const int MaxItemLength = 1 << 20;
     private readonly FileStream _lock;
 
-    private StateDirectory(string path, HsmFile hsm, FileStream gate)
+    private StateDirectory(string path, HsmFile hsm, FileStream lockFile)
     {
         Path = path;
         Hsm = hsm;
-        _lock = gate;
+        _lock = lockFile;
         Used = new(path);
     }
 
@@ -65,9 +65,9 @@ internal sealed partial class StateDirectory : IDisposable
             throw new StateException($"there is an HSM in {path} already");
         }
 
-        var gate = Lock(path);
+        var lockFile = Lock(path);
         hsm.Write(file);
-        return new StateDirectory(path, hsm, gate);
+        return new StateDirectory(path, hsm, lockFile);
     }
 
     /// <summary>Opens the directory of an HSM. Only this process can then use it.</summary>
@@ -78,7 +78,7 @@ internal sealed partial class StateDirectory : IDisposable
         return new StateDirectory(path, hsm with { Store = FindStore(path, hsm.Store) }, Lock(path));
     }
 
-    /// <summary>Reads the settings again that a new HSM gets from its cluster just before it joins, or from a backup.</summary>
+    /// <summary>Reloads the settings that a new HSM inherits from a backup, or from its cluster before joining.</summary>
     /// <exception cref="IdentityException">They are not valid.</exception>
     public void ReadInheritedSettings()
     {
@@ -119,7 +119,7 @@ internal sealed partial class StateDirectory : IDisposable
                 inEffect.Add("zeroizeAfterFailedUnseals");
             }
 
-            return new(written, [.. inEffect]);
+            return new SettingsReport(written, [.. inEffect]);
         }
         catch (Exception unread) when (unread is StateException or IOException or UnauthorizedAccessException)
         {
@@ -209,29 +209,30 @@ internal sealed partial class StateDirectory : IDisposable
         }
     }
 
-    // Finds the store after the deployment was moved or copied. hsm.json contains the path that the store had when the HSM was created.
-    // "strongroom" stores HSMs in DIR/hsms and their stores in DIR/clusters. If DIR was moved or copied, the correct store is the one with
-    // the same name in the new DIR, even if there is still a store at the old path.
-    private static string FindStore(string state, string store)
+    // Returns the store's current location. hsm.json has the path from the time when the HSM was created, but DIR may
+    // have been moved or copied since. For an HSM in DIR/hsms, the store with the same name in DIR/clusters is the
+    // right one, even if the old path still exists.
+    private static string FindStore(string stateDirectory, string store)
     {
         if (store.StartsWith("etcd://", StringComparison.Ordinal))
         {
             // The certificates for an etcd that belongs to the deployment are also in DIR/clusters.
-            var deployment = System.IO.Path.GetFullPath(System.IO.Path.Combine(state, "..", ".."));
+            var deployment = System.IO.Path.GetFullPath(System.IO.Path.Combine(stateDirectory, "..", ".."));
             return CertificateOfCluster().Replace(store, file => RebaseOn(deployment, file));
         }
 
         var name = System.IO.Path.GetFileName(store);
-        var cluster = System.IO.Path.GetDirectoryName(store);
-        if (store.Contains("://", StringComparison.Ordinal) || System.IO.Path.GetFileName(System.IO.Path.GetDirectoryName(cluster)) != "clusters")
+        var oldFolder = System.IO.Path.GetDirectoryName(store);
+        if (store.Contains("://", StringComparison.Ordinal) || System.IO.Path.GetFileName(System.IO.Path.GetDirectoryName(oldFolder)) != "clusters")
         {
             return store;
         }
 
-        var beside = System.IO.Path.GetFullPath(System.IO.Path.Combine(state, "..", "..", "clusters", System.IO.Path.GetFileName(cluster)!));
-        return Directory.Exists(beside) ? System.IO.Path.Combine(beside, name) : store;
+        var currentFolder = System.IO.Path.GetFullPath(System.IO.Path.Combine(stateDirectory, "..", "..", "clusters", System.IO.Path.GetFileName(oldFolder)!));
+        return Directory.Exists(currentFolder) ? System.IO.Path.Combine(currentFolder, name) : store;
     }
 
+    // Moves a certificate's path in an etcd URL into this deployment, if the certificate's folder exists there.
     private static string RebaseOn(string deployment, Match file)
     {
         var folder = file.Groups["folder"].Value;

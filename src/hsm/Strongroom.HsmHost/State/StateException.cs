@@ -2,13 +2,9 @@ using Strongroom.Files;
 
 namespace Strongroom.HsmHost.State;
 
-/// <summary>
-/// The state directory is not as this HSM left it: an item is missing, can't be opened, or can't be written. The message names the file.
-/// </summary>
+/// <summary>An item of the state directory is missing, or can't be opened or written. The message names it.</summary>
 public sealed class StateException(string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>
-    /// Whether a write failed because the disk is full or the quota is used up. Then the request is refused, and the HSM continues.
-    /// </summary>
+    /// <summary>Whether the disk or the quota is full. The HSM then refuses the request, and keeps running.</summary>
     public bool IsFullDisk => InnerException is IOException failed && DiskRoom.IsMissing(failed);
 }

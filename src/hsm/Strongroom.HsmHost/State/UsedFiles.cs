@@ -2,10 +2,8 @@ using System.Security.Cryptography;
 
 namespace Strongroom.HsmHost.State;
 
-/// <summary>
-/// Remembers the keys and certificates that this process has read or written. A running HSM does not read most of them again, so only its next start would
-/// notice that one is lost. Thread-safe.
-/// </summary>
+/// <summary>Remembers the keys and certificates that this process has read or written. Thread-safe.</summary>
+/// <remarks>A running HSM does not read most of them again, so only its next start would notice a loss.</remarks>
 internal sealed class UsedFiles(string directory)
 {
     private const int MaxLength = 1 << 20;
@@ -46,7 +44,8 @@ internal sealed class UsedFiles(string directory)
         }
     }
 
-    /// <summary>Returns the items that another process has deleted or changed. It does not wait for a change, because the disk may hang.</summary>
+    /// <summary>Returns the items that another process has deleted or changed.</summary>
+    /// <remarks>Returns none while a change is running. It does not wait, because the disk may hang.</remarks>
     public string[] FindLost()
     {
         if (!_lock.TryEnter())

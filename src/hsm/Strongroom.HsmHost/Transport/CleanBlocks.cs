@@ -2,10 +2,8 @@ using System.Numerics;
 
 namespace Strongroom.HsmHost.Transport;
 
-/// <summary>
-/// The memory of <see cref="CleanBuffer"/>. It is pinned, so that the garbage collector makes no copies. Sizes are powers of two from 4 KiB to
-/// 2 MiB, which is enough for the longest frame.
-/// </summary>
+/// <summary>The memory of <see cref="CleanBuffer"/>, pinned so that the garbage collector makes no copies.</summary>
+/// <remarks>Sizes are powers of two from 4 KiB to 2 MiB, which is enough for the longest frame.</remarks>
 internal static class CleanBlocks
 {
     private const int MinBits = 12;

@@ -38,12 +38,14 @@ internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
         return _block.AsMemory(length);
     }
 
+    /// <summary>Removes bytes from the start and wipes the freed space. An empty buffer gives up its block.</summary>
     public void RemoveFirst(int count)
     {
         if (count > 0)
         {
             var isMuchShorter = Length < _expected / 16;
-            _expected = Math.Min(isMuchShorter ? Length : Math.Max(Length, _expected), MaxExpected);
+            var estimate = isMuchShorter ? Length : Math.Max(Length, _expected);
+            _expected = Math.Min(estimate, MaxExpected);
             Length -= count;
             _block.AsSpan(count, Length).CopyTo(_block);
             CryptographicOperations.ZeroMemory(_block.AsSpan(Length, count));

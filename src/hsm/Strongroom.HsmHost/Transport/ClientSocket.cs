@@ -164,7 +164,7 @@ internal sealed class ClientSocket : IDisposable
         }
     }
 
-    /// <summary>Replies can still be written.</summary>
+    /// <summary>Stops reading requests. Replies can still be written.</summary>
     public void EndInput() => _wait.EndInput();
 
     /// <summary>Ends the connection in both directions.</summary>
@@ -176,7 +176,7 @@ internal sealed class ClientSocket : IDisposable
         _wait.EndInput();
     }
 
-    /// <summary>The caller closes the TCP socket afterwards.</summary>
+    /// <summary>Releases everything except the TCP socket, which the caller closes afterwards.</summary>
     public void Dispose()
     {
         _wait.Dispose();
@@ -202,15 +202,17 @@ internal sealed class ClientSocket : IDisposable
         }
     }
 
-    // Whether the batch may continue. libssl often reads only one TLS record, and only a batch's last one is short.
+    // Whether more TLS records are likely to follow a read of this length. libssl often reads only one record at a time.
+    // Only the last record of a batch is short, so a full record suggests that the batch continues.
     private bool MayHaveRecords(int length)
     {
-        var part = (_partOfRecord + length) % RecordSize;
+        var partialLength = (_partOfRecord + length) % RecordSize;
         var hasReadAhead = _tls.HasReadAhead;
-        _partOfRecord = hasReadAhead ? part : 0;
-        return hasReadAhead || (length > 0 && part == 0);
+        _partOfRecord = hasReadAhead ? partialLength : 0;
+        return hasReadAhead || (length > 0 && partialLength == 0);
     }
 
+    // Returns false if the socket is full. After the last write over TLS, switches to the Unix socket.
     private bool TryWrite(CleanBuffer buffer, ref int sent)
     {
         var isDone = IsLocal ? _local!.Write(buffer.Written.Span, ref sent) : TryWriteRecords(buffer);
@@ -225,7 +227,7 @@ internal sealed class ClientSocket : IDisposable
         return isDone;
     }
 
-    // libssl sends each record by itself. The cork joins them, so that the client is woken once.
+    // libssl sends each record separately. TCP_CORK joins the records, so that the client is woken only once.
     private bool TryWriteRecords(CleanBuffer buffer)
     {
         if (buffer.Length <= RecordSize)

@@ -22,8 +22,11 @@ internal static class SocketThreads
     /// <summary>Whether the calling thread may stay with this socket. One thread must remain for all others.</summary>
     public static bool MayStayWith(SocketWait socket) => _servedSocket == socket && Volatile.Read(ref _freeThreads) > 0;
 
-    /// <summary>Whether each busy connection has a core for itself, and one for its client. The number of cores respects the quota of a container.</summary>
-    public static bool HasSpareCore => 2 * (Volatile.Read(ref _threads) - Volatile.Read(ref _freeThreads)) <= Environment.ProcessorCount;
+    /// <summary>Whether each busy connection has a core for itself, and one for its client.</summary>
+    /// <remarks>The number of cores respects the quota of a container.</remarks>
+    public static bool HasSpareCore => 2 * BusyThreads <= Environment.ProcessorCount;
+
+    private static int BusyThreads => Volatile.Read(ref _threads) - Volatile.Read(ref _freeThreads);
 
     public static long Add(SocketWait socket)
     {
@@ -67,7 +70,7 @@ internal static class SocketThreads
             var (id, events) = Idle.Wait();
             if (Interlocked.Decrement(ref _freeThreads) == 0)
             {
-                StartThread();
+                StartThread(); // This was the last free thread, and the idle sockets need one.
             }
 
             _servedSocket = Sockets.GetValueOrDefault(id);

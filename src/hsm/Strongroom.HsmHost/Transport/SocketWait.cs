@@ -38,7 +38,13 @@ internal sealed class SocketWait : IDisposable
 
         lock (_gate)
         {
-            return _isInputEnded ? Task.CompletedTask : Arm(_input ??= new());
+            if (_isInputEnded)
+            {
+                return Task.CompletedTask;
+            }
+
+            _input ??= new();
+            return Arm(_input);
         }
     }
 
@@ -46,7 +52,8 @@ internal sealed class SocketWait : IDisposable
     {
         lock (_gate)
         {
-            return Arm(_room ??= new(TaskCreationOptions.RunContinuationsAsynchronously));
+            _room ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+            return Arm(_room);
         }
     }
 
@@ -85,9 +92,9 @@ internal sealed class SocketWait : IDisposable
                 Interlocked.Exchange(ref _room, null)?.SetResult();
             }
 
-            if ((_input ?? _room) is { } other)
+            if ((_input ?? _room) is { } remainingWait)
             {
-                _ = Arm(other); // epoll reports a socket only once, so the remaining wait must be armed again.
+                _ = Arm(remainingWait); // epoll reports a socket only once, so the remaining wait must be armed again.
             }
         }
 

@@ -9,7 +9,7 @@ public sealed class AuthorityFollower(Layout layout)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
-    // A sealed HSM refuses, and the next look tries again.
+    // Failures are ignored, because the next round tries again. For example, a sealed HSM refuses.
     public Task RunAsync(CancellationToken stop) =>
         Background.RepeatAsync(
             Interval,

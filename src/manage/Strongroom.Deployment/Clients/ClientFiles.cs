@@ -17,16 +17,16 @@ public static class ClientFiles
     /// <param name="pin"><c>user:password</c> for DIR/env. If null, the user of the file must set it.</param>
     public static async Task WriteAsync(Layout layout, DeployedCluster cluster, string? pin, CancellationToken cancel)
     {
-        var label = (DevelopmentMode.IsOf(cluster.Cluster) ? DevelopmentRecord.Read(layout).Label : null) ?? TokenLabel;
+        var developmentLabel = DevelopmentMode.IsOf(cluster.Cluster) ? DevelopmentRecord.Read(layout).Label : null;
+        var label = developmentLabel ?? TokenLabel;
         var clusters = new ClusterControl(layout);
         using var certificate = X509Certificate2.CreateFromPem((await clusters.GetCertificatesAsync(cluster, cancel)).ClusterCertificate);
         var folder = new ClientFolder(layout);
         folder.CopyAuthority(clusters.TrustAnchorFile(cluster));
         var hsms = AddressesOf(clusters.Hsms(cluster));
-        new ClientConfiguration(
-            [new ClientConfiguration.Cluster(cluster.Cluster, label, folder.Authority, ClusterTrust.KeySha256(certificate), hsms)],
-            new ClientConfiguration.Logging(Path.Combine(layout.Client, "pkcs11.log"), "info")
-        ).Write(layout);
+        var entry = new ClientConfiguration.Cluster(cluster.Cluster, label, folder.Authority, ClusterTrust.KeySha256(certificate), hsms);
+        var log = new ClientConfiguration.Logging(Path.Combine(layout.Client, "pkcs11.log"), "info");
+        new ClientConfiguration([entry], log).Write(layout);
         ShellEnvironment.Write(layout, label, pin);
     }
 

@@ -22,7 +22,7 @@ public sealed class IdentityRequests(Layout layout, TimeProvider time)
         return await new RecordSocket(layout.RecordsSocket).RunAsync(operation, cancel) ?? Run(operation);
     }
 
-    /// <summary>Runs an operation in this process. Then updates DIR/env, because the change may affect the access key that it exports.</summary>
+    // Also updates DIR/env, because the operation may affect the access key that this file exports.
     private Dictionary<string, string> Run(IdentityOperation operation)
     {
         var output = _files.Identities.Run(operation, time.GetUtcNow());

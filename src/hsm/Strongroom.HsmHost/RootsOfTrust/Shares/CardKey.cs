@@ -65,17 +65,20 @@ internal sealed class CardKey
         return hasSecondBlock ? [] : Convert.FromBase64String(text[block.Base64Data]);
     }
 
+    // Reads the DER as a public key, or else as a certificate. Returns null if it contains no RSA key.
     private static RSA? Parse(byte[] der, string errorPrefix) =>
         NullIfInvalid(() => PublicKey.CreateFromSubjectPublicKeyInfo(der, out _).GetRSAPublicKey())
-        ?? NullIfInvalid(() =>
-        {
-            using var certificate = X509CertificateLoader.LoadCertificate(der);
-            return certificate.Extensions.OfType<X509KeyUsageExtension>().All(AllowsEncryption)
-                ? certificate.GetRSAPublicKey()
-                : throw new ShareException(
-                    $"{errorPrefix}: its certificate does not allow encryption, so the card would not decrypt the share. Use the card's key for encryption"
-                );
-        });
+        ?? NullIfInvalid(() => ReadCertificateKey(der, errorPrefix));
+
+    private static RSA? ReadCertificateKey(byte[] der, string errorPrefix)
+    {
+        using var certificate = X509CertificateLoader.LoadCertificate(der);
+        return certificate.Extensions.OfType<X509KeyUsageExtension>().All(AllowsEncryption)
+            ? certificate.GetRSAPublicKey()
+            : throw new ShareException(
+                $"{errorPrefix}: its certificate does not allow encryption, so the card would not decrypt the share. Use the card's key for encryption"
+            );
+    }
 
     private static bool AllowsEncryption(X509KeyUsageExtension usage) =>
         (usage.KeyUsages & (X509KeyUsageFlags.KeyEncipherment | X509KeyUsageFlags.DataEncipherment)) != 0;

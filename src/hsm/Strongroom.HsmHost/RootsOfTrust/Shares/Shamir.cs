@@ -2,10 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Strongroom.HsmHost.RootsOfTrust.Shares;
 
-/// <summary>
-/// Shamir's secret sharing (ISO/IEC 19592-2) in GF(256), computed by libgfshare. The library is loaded at the first call. It does not detect
-/// wrong shares: <see cref="ShareSet"/> does.
-/// </summary>
+/// <summary>Shamir's secret sharing (ISO/IEC 19592-2) in GF(256) by libgfshare, loaded at the first call.</summary>
+/// <remarks>It does not detect wrong shares: <see cref="ShareSet"/> does.</remarks>
 internal static unsafe partial class Shamir
 {
     private const string Library = "libgfshare.so.2";

@@ -84,17 +84,17 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
         var groups = GroupLengths;
         using var text = SecretBuffer.Allocate(Prefix.Length + groups.Length + (2 * bytes.Length) + 1);
         Prefix.CopyTo(text.Span);
-        var from = 0;
-        var to = Prefix.Length;
+        var readOffset = 0;
+        var writeOffset = Prefix.Length;
         foreach (var length in groups)
         {
-            text.Span[to++] = (byte)'-';
-            _ = Convert.TryToHexStringLower(bytes.Span.Slice(from, length), text.Span[to..], out var written);
-            from += length;
-            to += written;
+            text.Span[writeOffset++] = (byte)'-';
+            _ = Convert.TryToHexStringLower(bytes.Span.Slice(readOffset, length), text.Span[writeOffset..], out var written);
+            readOffset += length;
+            writeOffset += written;
         }
 
-        text.Span[to] = (byte)'\n';
+        text.Span[writeOffset] = (byte)'\n';
         return text.Move();
     }
 
@@ -137,23 +137,24 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
         Convert.FromHexString(digits, bytes, out _, out _) == OperationStatus.Done
         && CryptographicOperations.FixedTimeEquals(Hash(bytes).AsSpan(0, ChecksumSize), bytes[CheckedSize..]);
 
-    // Returns the number of the group, from 1, in which one other digit makes the checksum right. Returns null if more digits are wrong.
+    // Tries to make the checksum valid by replacing a single digit, and returns that digit's group, counted from 1.
+    // Returns null if no single replacement helps.
     private static int? FindMistypedGroup(Span<byte> digits, Span<byte> bytes)
     {
         var groupOfByte = GroupLengths.SelectMany((length, index) => Enumerable.Repeat(index + 1, length)).ToArray();
-        for (var at = 0; at < digits.Length; at++)
+        for (var position = 0; position < digits.Length; position++)
         {
-            var typed = digits[at];
-            foreach (var other in "0123456789abcdef"u8)
+            var typed = digits[position];
+            foreach (var candidate in "0123456789abcdef"u8)
             {
-                digits[at] = other;
+                digits[position] = candidate;
                 if (TryDecode(digits, bytes))
                 {
-                    return groupOfByte[at / 2];
+                    return groupOfByte[position / 2];
                 }
             }
 
-            digits[at] = typed;
+            digits[position] = typed;
         }
 
         return null;

@@ -22,7 +22,7 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
     public void Write(Share share, string? protection)
     {
         var holder = set.HolderOf(share).Name;
-        var head = Encoding.UTF8.GetBytes(
+        var header = Encoding.UTF8.GetBytes(
             $"""
             # Strongroom key share {share.Number} of {set.Summary}
             # Holder: {holder}. Created: {Time}.
@@ -31,9 +31,9 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
             """
         );
         using var line = share.ToText();
-        using var content = SecretBuffer.Allocate(head.Length + line.Length);
-        head.CopyTo(content.Span);
-        line.Span.CopyTo(content.Span[head.Length..]);
+        using var content = SecretBuffer.Allocate(header.Length + line.Length);
+        header.CopyTo(content.Span);
+        line.Span.CopyTo(content.Span[header.Length..]);
         if (protection is null)
         {
             WriteAndList(share, "txt", content.Span, "none, to be printed");
@@ -104,7 +104,7 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         };
-        var failed = $"age did not encrypt the share of {holder}; the lines above say why. No shares were created";
+        var failureMessage = $"age did not encrypt the share of {holder}; the lines above say why. No shares were created";
         try
         {
             using var age = Process.Start(start)!;
@@ -112,7 +112,7 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
             age.StandardInput.Close();
             var encrypted = age.StandardOutput.ReadToEnd();
             age.WaitForExit();
-            return age.ExitCode == 0 ? Encoding.ASCII.GetBytes(encrypted) : throw new StateException(failed);
+            return age.ExitCode == 0 ? Encoding.ASCII.GetBytes(encrypted) : throw new StateException(failureMessage);
         }
         catch (Win32Exception missing)
         {
@@ -120,7 +120,7 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
         }
         catch (IOException ended)
         {
-            throw new StateException(failed, ended);
+            throw new StateException(failureMessage, ended);
         }
     }
 }

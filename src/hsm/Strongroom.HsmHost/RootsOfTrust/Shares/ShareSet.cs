@@ -35,7 +35,8 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
         var point = key.ReadPoint();
         var id = IdOf(point);
         Share[] shares = [.. Shamir.Split(secret, threshold, holders.Count).Select((value, index) => new Share(id, index + 1, value))];
-        return (new ShareSet(1, id, threshold, point, [.. holders.Zip(shares, (name, share) => new ShareHolder(name, share.Fingerprint()))]), shares);
+        var shareHolders = holders.Zip(shares, (name, share) => new ShareHolder(name, share.Fingerprint()));
+        return (new ShareSet(Format: 1, id, threshold, point, [.. shareHolders]), shares);
     }
 
     /// <summary>Reads share-set.json. The path can also name its folder.</summary>

@@ -14,7 +14,7 @@ internal sealed record ShareSlot(ShareSet Set, byte[] Envelope)
 
     public static ShareSlot Seal(ShareSet set, RootKey root, string hsm) => new(set, KeyEnvelope.Seal(set.PublicKey, Purpose(hsm), root.Bytes));
 
-    /// <summary>Checks that combined shares open what is encrypted for a set. A set whose shares are lost would lock everybody out.</summary>
+    /// <summary>Tests the combined shares on a throwaway key. A set with lost shares would lock everybody out.</summary>
     /// <exception cref="StateException">The shares are missing or wrong.</exception>
     public static void RequireWorking(ShareSet set, ReadOnlySpan<byte> combined, string hsm)
     {

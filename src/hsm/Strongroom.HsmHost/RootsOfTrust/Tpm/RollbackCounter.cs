@@ -74,26 +74,28 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
         }
     }
 
+    // Returns the counter's value on disk, and throws if the TPM's value differs. Completes an interrupted increment.
     private ulong RequireMatch(TpmCounter counter)
     {
         var (stored, _) = Read() ?? throw new TpmException($"{FilePath} is missing or was changed, so the TPM can't check for a rollback");
-        var value = counter.Read();
-        if (stored == value + 1)
+        var inTpm = counter.Read();
+        if (stored == inTpm + 1)
         {
             counter.Increment(); // A crash came between writing the file and incrementing the counter.
         }
-        else if (stored != value)
+        else if (stored != inTpm)
         {
             throw new TpmException(
-                stored < value
-                    ? $"this HSM's disk was rolled back, or a copy of the HSM has run: the TPM's counter is {value}, and the disk has {stored}. Deleted keys and old passwords may be back"
-                    : $"the TPM was rolled back: its counter is {value}, and the disk has {stored}"
+                stored < inTpm
+                    ? $"this HSM's disk was rolled back, or a copy of the HSM has run: the TPM's counter is {inTpm}, and the disk has {stored}. Deleted keys and old passwords may be back"
+                    : $"the TPM was rolled back: its counter is {inTpm}, and the disk has {stored}"
             );
         }
 
         return stored;
     }
 
+    // Decrypts the counter's file. Returns null if it is missing or damaged.
     private (ulong Value, (HeadPosition Position, HeadHash Hash) Head)? Read()
     {
         var isPlausible = new FileInfo(FilePath) is { Exists: true, Length: < 1024 };
@@ -103,7 +105,7 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
             return null;
         }
 
-        ulong NumberAt(int at) => BinaryPrimitives.ReadUInt64BigEndian(item.Span[at..]);
+        ulong NumberAt(int offset) => BinaryPrimitives.ReadUInt64BigEndian(item.Span[offset..]);
         return (NumberAt(0), (new HeadPosition(NumberAt(8), NumberAt(16)), HeadHash.Read(item.Span[HashAt..])));
     }
 }

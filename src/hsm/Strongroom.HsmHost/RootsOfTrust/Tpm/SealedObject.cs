@@ -3,10 +3,8 @@ using static Strongroom.HsmHost.RootsOfTrust.Tpm.Tss;
 
 namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
 
-/// <summary>
-/// A secret that a TPM returns only while some PCRs have certain values. The object is stored only in the TPM and never on disk. So after it
-/// is removed, no copy of the disk can bring it back.
-/// </summary>
+/// <summary>A secret that a TPM returns only while some PCRs have certain values.</summary>
+/// <remarks>It is stored only in the TPM, so no copy of the disk can bring it back after its removal.</remarks>
 internal static unsafe class SealedObject
 {
     // The persistent handles of the owner that the TCG's registry leaves to applications.
@@ -24,18 +22,19 @@ internal static unsafe class SealedObject
         var template = TpmStructures.SealedData(TpmStructures.Take(digest));
         var empty = TpmStructures.Empty;
         var session = tpm.StartSession(isPolicy: false, Encrypts.Command);
-        tpm.Must(Esys_Create(tpm.Context, tpm.StorageKey, session, None, None, sensitive.Span, template, empty, empty, out var inner, out var outer, 0, 0, 0));
+        var code = Esys_Create(tpm.Context, tpm.StorageKey, session, None, None, sensitive.Span, template, empty, empty, out var priv, out var pub, 0, 0, 0);
+        tpm.Must(code);
         tpm.Unload(session);
-        var code = Esys_Load(tpm.Context, tpm.StorageKey, Password, None, None, inner, outer, out var loaded);
-        Esys_Free(inner);
-        Esys_Free(outer);
+        code = Esys_Load(tpm.Context, tpm.StorageKey, Password, None, None, priv, pub, out var loaded);
+        Esys_Free(priv);
+        Esys_Free(pub);
         tpm.Must(code);
 
         var name = tpm.NameOf(tpm.Loaded(loaded));
-        var handle = TpmEntry.StoreAnywhere(tpm, FirstHandle, Handles, at =>
+        var handle = TpmEntry.StoreAnywhere(tpm, FirstHandle, Handles, candidate =>
         {
-            record(new TpmEntry(at, name));
-            return Esys_EvictControl(tpm.Context, Owner, loaded, Password, None, None, at, out _);
+            record(new TpmEntry(candidate, name));
+            return Esys_EvictControl(tpm.Context, Owner, loaded, Password, None, None, candidate, out _);
         });
         tpm.Unload(loaded);
         return new TpmEntry(handle, name);
@@ -59,6 +58,7 @@ internal static unsafe class SealedObject
 
     public static void Remove(TpmConnection tpm, TpmEntry entry)
     {
+        // EvictControl deletes an object that is already persistent.
         var code = tpm.Find(entry) is { } handle ? Esys_EvictControl(tpm.Context, Owner, handle, Password, None, None, entry.Handle, out _) : 0;
         if (code != 0 && tpm.Find(entry) is not null) // Another process may have removed it at the same time.
         {

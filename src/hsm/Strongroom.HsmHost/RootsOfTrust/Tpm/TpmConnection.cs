@@ -70,13 +70,15 @@ internal sealed unsafe partial class TpmConnection : IDisposable
     }
 
     /// <summary>Returns a TPM's response code without the layer, and without the number of the handle, session or parameter.</summary>
+    /// <remarks>Bit 0x80 marks the format that contains such a number (TPM 2.0 Library, part 2, TPM_RC).</remarks>
     public static uint Reason(uint code) => (code & 0x80) != 0 ? code & 0xBF : code & 0xFFF;
 
     /// <summary>Starts a salted session, which ends with this connection or with <see cref="Unload"/>.</summary>
     public uint StartSession(bool isPolicy, Encrypts encrypts)
     {
-        Must(Esys_StartAuthSession(_context, StorageKey, None, None, None, None, 0, isPolicy ? (byte)1 : (byte)0, Aes128Cfb, Sha256, out var session));
-        Must(Esys_TRSess_SetAttributes(_context, Loaded(session), (byte)(ContinueSession | (byte)encrypts), 0xFF));
+        var type = isPolicy ? (byte)1 : (byte)0; // TPM_SE_POLICY or TPM_SE_HMAC.
+        Must(Esys_StartAuthSession(_context, StorageKey, None, None, None, None, nonce: 0, type, Aes128Cfb, Sha256, out var session));
+        Must(Esys_TRSess_SetAttributes(_context, Loaded(session), (byte)(ContinueSession | (byte)encrypts), mask: 0xFF));
         return session;
     }
 

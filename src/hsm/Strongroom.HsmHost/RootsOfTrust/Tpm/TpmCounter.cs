@@ -4,10 +4,8 @@ using static Strongroom.HsmHost.RootsOfTrust.Tpm.Tss;
 
 namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
 
-/// <summary>
-/// A counter in a TPM's permanent memory. Its password is derived from the HSM's root key. So other programs can't advance it, and nobody
-/// can forge its value.
-/// </summary>
+/// <summary>A counter in a TPM's permanent memory.</summary>
+/// <remarks>Its password is derived from the HSM's root key, so other programs can't advance or forge it.</remarks>
 internal sealed unsafe class TpmCounter
 {
     // The NV indexes that the TCG's registry leaves to the owner.
@@ -30,8 +28,8 @@ internal sealed unsafe class TpmCounter
         using var password = PasswordOf(root);
         var session = tpm.StartSession(isPolicy: false, Encrypts.Command);
         var handle = 0u;
-        var index = TpmEntry.StoreAnywhere(tpm, FirstIndex, Indexes, at =>
-            Esys_NV_DefineSpace(tpm.Context, Owner, session, None, None, password.Span, TpmStructures.Counter(at), out handle)
+        var index = TpmEntry.StoreAnywhere(tpm, FirstIndex, Indexes, candidate =>
+            Esys_NV_DefineSpace(tpm.Context, Owner, session, None, None, password.Span, TpmStructures.Counter(candidate), out handle)
         );
         tpm.Unload(session);
 
@@ -43,7 +41,9 @@ internal sealed unsafe class TpmCounter
 
     /// <exception cref="TpmException">The TPM does not have the counter.</exception>
     public static TpmCounter Open(TpmConnection tpm, TpmEntry entry, RootKey root) =>
-        new(tpm, tpm.Find(entry) ?? throw new TpmException($"this HSM's counter 0x{entry.Handle:x8} was removed from the TPM"), root);
+        tpm.Find(entry) is { } handle
+            ? new TpmCounter(tpm, handle, root)
+            : throw new TpmException($"this HSM's counter 0x{entry.Handle:x8} was removed from the TPM");
 
     public static void Remove(TpmConnection tpm, TpmEntry entry)
     {

@@ -26,12 +26,14 @@ internal static class TpmLeftovers
     /// <summary>Like <see cref="RemoveUnused"/>, but also removes the recorded entries that root.json names.</summary>
     public static string? RemoveAll(string directory) => Remove(directory, inUse: null);
 
+    // Tries every entry, even after a failure, and returns the first failure.
     private static string? Remove(string directory, TpmSlot? inUse)
     {
-        var troubles = Array.ConvertAll(Directory.GetFiles(directory, $"{Prefix}*.json"), path => TryRemove(path, inUse));
-        return Array.Find(troubles, trouble => trouble is not null);
+        var failures = Array.ConvertAll(Directory.GetFiles(directory, $"{Prefix}*.json"), path => TryRemove(path, inUse));
+        return Array.Find(failures, failure => failure is not null);
     }
 
+    // Deletes a record, and also its entry in the TPM unless that is in use. Returns why that failed, or null.
     private static string? TryRemove(string path, TpmSlot? inUse)
     {
         try

@@ -3,10 +3,8 @@ using System.Security.Cryptography;
 
 namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
 
-/// <summary>
-/// The C structures that tpm2-tss takes and returns. They contain large unions, so libtss2-mu fills them from their wire format (TPM 2.0
-/// Library, part 2).
-/// </summary>
+/// <summary>The C structures that tpm2-tss takes and returns.</summary>
+/// <remarks>They have large unions, so libtss2-mu fills them from the wire format (TPM 2.0 Library, part 2).</remarks>
 internal static unsafe class TpmStructures
 {
     // Larger than each structure that is used here.
@@ -121,7 +119,9 @@ internal static unsafe class TpmStructures
     /// <summary>Copies the first digest of a TPML_DIGEST, and frees the list. Returns null if it is empty.</summary>
     public static byte[]? TakeFirstDigest(byte* list)
     {
-        var first = *(uint*)list == 0 ? null : new Span<byte>(list + sizeof(uint) + sizeof(ushort), *(ushort*)(list + sizeof(uint))).ToArray();
+        var count = *(uint*)list;
+        var digest = list + sizeof(uint); // A TPM2B: its size, then its bytes.
+        var first = count == 0 ? null : new Span<byte>(digest + sizeof(ushort), *(ushort*)digest).ToArray();
         Tss.Esys_Free(list);
         return first;
     }

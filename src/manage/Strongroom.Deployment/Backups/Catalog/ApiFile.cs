@@ -5,10 +5,8 @@ using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Catalog;
 
-/// <summary>
-/// cloudhsm-api.json. Each change replaces the whole file, and is durable before the API answers. So after a crash, the next process knows everything that the
-/// API has promised. Only one process at a time can have the file open.
-/// </summary>
+/// <summary>cloudhsm-api.json. Only one process at a time can have it open.</summary>
+/// <remarks>Each change replaces the file durably before the API answers, so a crash loses no promise.</remarks>
 public sealed class ApiFile : IDisposable
 {
     private readonly Layout _layout;
@@ -93,7 +91,7 @@ public sealed class ApiFile : IDisposable
                 return SharedChoices.MarkChanged(record, changedHere, cluster, isFinal: !store.HasOtherMachines);
             }
 
-            // Take the other machines' choices, share this machine's earlier ones, and then make and share the change.
+            // Copy the other machines' choices, share this machine's earlier ones, and then make and share the change.
             var changed = record; // Set by the lambda, which may run several times.
             store.Change(shared =>
             {
@@ -130,12 +128,13 @@ public sealed class ApiFile : IDisposable
             }
 
             var snapshot = _current;
-            if (!ReferenceEquals(Follow(snapshot), snapshot))
+            if (!ReferenceEquals(Follow(snapshot), snapshot)) // Take the lock only if something changes.
             {
                 Change(Follow);
             }
 
-            if (SharedChoices.HasUnshared(_current, cluster, shared) || !ReferenceEquals(WithOwner(_current, cluster, shared), shared))
+            bool LacksOwnerRecord() => !ReferenceEquals(WithOwner(_current, cluster, shared), shared);
+            if (SharedChoices.HasUnshared(_current, cluster, shared) || LacksOwnerRecord())
             {
                 unshared.Add(cluster);
             }
@@ -156,6 +155,7 @@ public sealed class ApiFile : IDisposable
 
     public void Dispose() => _heldLock.Dispose();
 
+    // Copies from the shared records whether the cluster has a quorum. Returns the same object if that is unchanged.
     private static ApiRecord WithQuorum(ApiRecord record, string cluster, RecordSet shared) =>
         record.Find(cluster) is { } entry && entry.HasQuorum != ClusterRecords.HasQuorum(shared)
             ? record.With(entry with { HasQuorum = !entry.HasQuorum })

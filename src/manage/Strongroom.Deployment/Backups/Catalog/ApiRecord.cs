@@ -17,10 +17,10 @@ public sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[
 
     public ClusterEntry? Find(string cluster) => Clusters.FirstOrDefault(entry => entry.Cluster == cluster);
 
-    /// <summary>Returns the record with this cluster. It replaces the cluster with the same id, or is added.</summary>
+    /// <summary>Adds a cluster, or replaces the one with the same id.</summary>
     public ApiRecord With(ClusterEntry changed) => this with { Clusters = ReplaceOrAdd(Clusters, changed, entry => entry.Cluster) };
 
-    /// <summary>Returns the record with this backup. It replaces the backup with the same id, or is added.</summary>
+    /// <summary>Adds a backup, or replaces the one with the same id.</summary>
     public ApiRecord With(BackupEntry changed) => this with { Backups = ReplaceOrAdd(Backups, changed, entry => entry.Backup) };
 
     /// <summary>Returns the same object if the backup does not exist or does not change.</summary>
@@ -63,8 +63,8 @@ public sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[
 
     private static T[] ReplaceOrAdd<T>(T[] entries, T changed, Func<T, string> idOf)
     {
-        bool IsReplaced(T entry) => idOf(entry) == idOf(changed);
-        var replaced = entries.Select(entry => IsReplaced(entry) ? changed : entry);
-        return entries.Any(IsReplaced) ? [.. replaced] : [.. entries, changed];
+        bool HasSameId(T entry) => idOf(entry) == idOf(changed);
+        var replaced = entries.Select(entry => HasSameId(entry) ? changed : entry);
+        return entries.Any(HasSameId) ? [.. replaced] : [.. entries, changed];
     }
 }

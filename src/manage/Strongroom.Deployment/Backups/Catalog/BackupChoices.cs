@@ -11,7 +11,7 @@ internal sealed class BackupChoices(BackupEntry entry) : SharedChoices
 
     protected override SharingMark? Mark => entry.Sharing;
 
-    protected override string Json => Write(new(entry.NeverExpires, entry.Tags, entry.Policy, entry.PolicyIds));
+    protected override string Json => Write(new BackupValues(entry.NeverExpires, entry.Tags, entry.Policy, entry.PolicyIds));
 
     protected override bool IsDefault => entry is { NeverExpires: false, Tags: [], Policy: null };
 
@@ -26,10 +26,10 @@ internal sealed class BackupChoices(BackupEntry entry) : SharedChoices
     protected override ApiRecord Take(ApiRecord record, string json, SharingMark? mark)
     {
         var values = Read(json);
-        var isRescued = values.NeverExpires && entry is { NeverExpires: false, State: BackupState.PendingDeletion, IsDeleted: false };
-        var rescued = isRescued ? entry with { State = BackupState.Ready, Deletion = null } : entry;
+        var cancelsDeletion = values.NeverExpires && entry is { NeverExpires: false, State: BackupState.PendingDeletion, IsDeleted: false };
+        var updated = cancelsDeletion ? entry with { State = BackupState.Ready, Deletion = null } : entry;
         return record.With(
-            rescued with
+            updated with
             {
                 NeverExpires = values.NeverExpires,
                 Tags = values.Tags,
@@ -40,15 +40,16 @@ internal sealed class BackupChoices(BackupEntry entry) : SharedChoices
         );
     }
 
+    // The shared tags and policy win over this machine's. The backup never expires if either side says so.
     protected override string Combine(string json)
     {
-        var other = Read(json);
-        var joined = other with { NeverExpires = other.NeverExpires || entry.NeverExpires, Tags = [.. other.Tags.UnionBy(entry.Tags, tag => tag.Key)] };
-        return Write(other.Policy is null ? joined with { Policy = entry.Policy, PolicyIds = entry.PolicyIds } : joined);
+        var shared = Read(json);
+        var combined = shared with { NeverExpires = shared.NeverExpires || entry.NeverExpires, Tags = [.. shared.Tags.UnionBy(entry.Tags, tag => tag.Key)] };
+        return Write(shared.Policy is null ? combined with { Policy = entry.Policy, PolicyIds = entry.PolicyIds } : combined);
     }
 
-    protected override ApiRecord KeepAsLongAs(ApiRecord record, string? json) =>
-        !entry.NeverExpires && json is not null && Read(json).NeverExpires ? Take(record, json, Mark) : record;
+    protected override ApiRecord KeepAsLongAs(ApiRecord record, string? sharedJson) =>
+        !entry.NeverExpires && sharedJson is not null && Read(sharedJson).NeverExpires ? Take(record, sharedJson, Mark) : record;
 
     private static BackupValues Read(string json) => JsonSerializer.Deserialize(json, ChoicesJson.Default.BackupValues)!;
 

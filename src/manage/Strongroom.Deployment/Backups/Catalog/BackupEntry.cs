@@ -30,10 +30,8 @@ public sealed record BackupEntry(
 
     public DeletionCause DeletionCause { get; init; }
 
-    /// <summary>
-    /// Whether the repository had a notice of its deletion when this machine last wrote or read that. So the machine
-    /// knows which side has changed since.
-    /// </summary>
+    /// <summary>Whether the repository had a notice of its deletion when this machine last wrote or read one.</summary>
+    /// <remarks>It shows whether this machine or the repository has changed since.</remarks>
     public bool IsAnnounced { get; init; }
 
     /// <summary>When the repository last refused its deletion. Null if the deletion is to be tried.</summary>
@@ -42,16 +40,12 @@ public sealed record BackupEntry(
     /// <summary>Whether its file is being deleted, or is already deleted. RestoreBackup can't undo that.</summary>
     public bool IsDeleted { get; init; }
 
-    /// <summary>
-    /// When RestoreBackup cancelled its deletion, or when its file was found. The retention period starts again at this time. Otherwise an old backup would
-    /// expire immediately.
-    /// </summary>
+    /// <summary>When RestoreBackup cancelled its deletion, or when its file was found.</summary>
+    /// <remarks>The retention period restarts then. Otherwise an old backup would expire immediately.</remarks>
     public DateTimeOffset? Restored { get; init; }
 
-    /// <summary>
-    /// <see cref="ClusterEntry.Created"/> of its cluster. It distinguishes the cluster from an earlier one with the same id. Null in records of earlier
-    /// releases.
-    /// </summary>
+    /// <summary><see cref="ClusterEntry.Created"/> of its cluster. Null in records of earlier releases.</summary>
+    /// <remarks>It distinguishes the cluster from an earlier one with the same id.</remarks>
     public DateTimeOffset? ClusterMade { get; init; }
 
     /// <summary>The HSMs that the cluster had when the backup was made. Null in records of earlier releases.</summary>

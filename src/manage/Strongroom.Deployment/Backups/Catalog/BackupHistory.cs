@@ -24,7 +24,8 @@ public static class BackupHistory
     public static bool IsSinceCreation(ClusterEntry cluster, BackupEntry backup) =>
         backup.ClusterMade is { } made ? made == cluster.Created : backup.Created >= cluster.Created;
 
-    // A deleted cluster may have reached a higher epoch than its successor. Dates come last, because clocks can be wrong.
+    // A backup of a deleted cluster with the same id is always older, even if it has a higher epoch. Otherwise the
+    // positions decide. Dates are the last resort, because clocks can be wrong.
     private static bool IsOlder(ClusterEntry cluster, BackupEntry backup, BackupEntry other)
     {
         if (IsSinceCreation(cluster, backup) != IsSinceCreation(cluster, other))

@@ -38,7 +38,8 @@ public static class BackupOrder
         && mine.Epoch == theirs.Epoch
         && (mine.Sequence > theirs.Sequence || mine.KmsSequence > theirs.KmsSequence);
 
-    // A higher KMS sequence is not enough, because a recreated KMS counts from zero. HSMs and dates must fit too.
+    // Whether another HSM made inner while outer was being written. A higher KMS sequence alone does not prove that,
+    // because a recreated KMS counts from zero.
     private static bool WasMadeDuring(BackupEntry inner, BackupEntry outer) =>
         inner.Position?.KmsSequence > outer.Position?.KmsSequence
         && inner.Position!.Epoch == outer.Position!.Epoch

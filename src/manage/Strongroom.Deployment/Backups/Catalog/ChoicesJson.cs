@@ -2,7 +2,6 @@ using System.Text.Json.Serialization;
 
 namespace Strongroom.Deployment.Backups.Catalog;
 
-/// <summary>Reads and writes the choices that all machines share.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(ClusterChoices.ClusterValues))]
 [JsonSerializable(typeof(BackupChoices.BackupValues))]

@@ -30,11 +30,11 @@ internal sealed class ClusterChoices(ClusterEntry entry) : SharedChoices
 
     protected override string Combine(string json)
     {
-        var other = Read(json);
-        var hsmType = entry.IsAdopted ? other.HsmType : entry.HsmType;
-        var retentionDays = Math.Max(other.RetentionDays, entry.RetentionDays);
-        var tags = other.Tags.UnionBy(entry.Tags, tag => tag.Key);
-        return Write(new(hsmType, retentionDays, [.. tags], SubnetsWith(other)));
+        var shared = Read(json);
+        var hsmType = entry.IsAdopted ? shared.HsmType : entry.HsmType;
+        var retentionDays = Math.Max(shared.RetentionDays, entry.RetentionDays);
+        var tags = shared.Tags.UnionBy(entry.Tags, tag => tag.Key);
+        return Write(new ClusterValues(hsmType, retentionDays, [.. tags], SubnetsWith(shared)));
     }
 
     protected override ApiRecord KeepAsLongAs(ApiRecord record, string? json)
@@ -47,7 +47,7 @@ internal sealed class ClusterChoices(ClusterEntry entry) : SharedChoices
 
     private static string Write(ClusterValues values) => JsonSerializer.Serialize(values, ChoicesJson.Default.ClusterValues);
 
-    // Nobody chose the type or subnets of an adopted cluster, which the API did not create. So it takes shared ones.
+    // An adopted cluster was not created through the API, so nobody chose its subnets here. The shared ones then win.
     private ZoneSubnet[] SubnetsWith(ClusterValues other) =>
         entry.IsAdopted
             ? [.. other.Subnets.UnionBy(entry.Subnets, subnet => subnet.Zone).OrderBy(subnet => subnet.Zone, StringComparer.Ordinal)]

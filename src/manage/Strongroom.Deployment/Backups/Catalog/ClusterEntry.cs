@@ -31,9 +31,8 @@ public sealed record ClusterEntry(string Cluster, string Account, string Region,
     /// <summary>The code that sets the first admin's password. It is kept until the cluster is active.</summary>
     public string? ActivationCode { get; init; }
 
-    /// <summary>
-    /// HSMs that are being created or deleted. A task is recorded before it starts and stays until it is done, so that an interrupted task is continued.
-    /// </summary>
+    /// <summary>HSMs that are being created or deleted.</summary>
+    /// <remarks>A task is listed from before its start until it is done, so an interrupted one is continued.</remarks>
     public HsmTask[] Tasks { get; init; } = [];
 
     /// <summary>HSMs that no longer start and have been replaced.</summary>

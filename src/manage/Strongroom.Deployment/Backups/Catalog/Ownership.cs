@@ -2,10 +2,8 @@ using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Catalog;
 
-/// <summary>
-/// A deployment that does not serve AWS's APIs has no accounts, but it has clusters and automatic backups. When the deployment gets an endpoint, these clusters
-/// and backups are assigned to the endpoint's first account and its region.
-/// </summary>
+/// <summary>Assigns existing clusters and backups to the first account and the region of a new endpoint.</summary>
+/// <remarks>A deployment that does not serve AWS's APIs has clusters and automatic backups, but no accounts.</remarks>
 public static class Ownership
 {
     /// <summary>The account of clusters and backups that have no account yet.</summary>
@@ -74,7 +72,8 @@ public static class Ownership
             cluster.Account == Nobody || (cluster is { IsAdopted: true, HasSharedOwner: false } && cluster.Account != account);
     }
 
-    // A restored KMS has replaced the endpoint and its accounts. Their clusters and backups stay in their regions.
+    // After a restored KMS has replaced the endpoint, gives the old accounts' clusters and backups to this account.
+    // They stay in their regions.
     private static void TakeFromReplaced(ApiFile records, ApiRecordFile file, string account)
     {
         var oldAccounts = file.ReadReplacedAccounts();

@@ -34,7 +34,7 @@ internal abstract class SharedChoices
         {
             if (choices.Find(shared) is { } stored && choices.Decide(stored) == MergeStep.Follow)
             {
-                record = choices.Take(record, stored.Json!, new(stored.Revision));
+                record = choices.Take(record, stored.Json!, new SharingMark(stored.Revision));
             }
         }
 
@@ -63,7 +63,8 @@ internal abstract class SharedChoices
         {
             var stored = choices.Find(shared);
             var hasObsoleteRecord = choices.IsDeleted && stored is not null;
-            if (hasObsoleteRecord && !(choices.IsRemovalGuarded && ClusterRecords.HasQuorum(shared)))
+            bool RemovalNeedsApproval() => choices.IsRemovalGuarded && ClusterRecords.HasQuorum(shared);
+            if (hasObsoleteRecord && !RemovalNeedsApproval())
             {
                 shared = shared.Without(SharedValue.Kind, value => value.Name == choices.Name);
             }
@@ -72,7 +73,7 @@ internal abstract class SharedChoices
                 var json = choices.Decide(stored) == MergeStep.Conflict ? choices.Combine(stored!.Json!) : choices.Json;
                 var isNew = choices.Mark is null or { IsChanged: true };
                 var next = SharedValue.After(stored, choices.Mark?.Revision ?? 0, isNew, choices.Name, json);
-                record = choices.Take(record, json, new(next.Revision));
+                record = choices.Take(record, json, new SharingMark(next.Revision));
                 shared = shared.With(SharedValue.Kind, next);
             }
         }
@@ -84,9 +85,9 @@ internal abstract class SharedChoices
     /// <param name="isFinal">False if other machines may change the same choices before this machine can commit.</param>
     public static ApiRecord MarkChanged(ApiRecord before, ApiRecord after, string cluster, bool isFinal)
     {
-        var earlier = ListChoices(before, cluster).ToDictionary(choices => choices.Name, choices => choices.Json);
+        var earlierJsonByName = ListChoices(before, cluster).ToDictionary(choices => choices.Name, choices => choices.Json);
         var marked = after;
-        var changed = ListChoices(after, cluster).Where(now => earlier.GetValueOrDefault(now.Name) != now.Json);
+        var changed = ListChoices(after, cluster).Where(current => earlierJsonByName.GetValueOrDefault(current.Name) != current.Json);
         foreach (var choices in changed)
         {
             SharingMark? mark = isFinal ? new(choices.Mark?.Revision ?? 0, IsChanged: true) : null;

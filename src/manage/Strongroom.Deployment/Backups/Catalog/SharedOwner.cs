@@ -3,10 +3,8 @@ using Strongroom.Deployment.Clusters.Settings.Merging;
 
 namespace Strongroom.Deployment.Backups.Catalog;
 
-/// <summary>
-/// The account and the region in which the CloudHSM API has created a cluster. Without this record, the other machines would show the cluster to their first
-/// account.
-/// </summary>
+/// <summary>The account and the region in which the CloudHSM API has created a cluster.</summary>
+/// <remarks>Without this record, the other machines would show the cluster to their first account.</remarks>
 internal static class SharedOwner
 {
     private const string Name = "api/owner";
@@ -20,7 +18,8 @@ internal static class SharedOwner
         }
 
         var stored = shared.Find(SharedValue.Kind, Name);
-        return stored?.Json == TextOf(entry) ? shared : shared.With(SharedValue.Kind, SharedValue.After(stored, 0, isNew: true, Name, TextOf(entry)));
+        var json = $"\"{entry.Account} {entry.Region}\"";
+        return stored?.Json == json ? shared : shared.With(SharedValue.Kind, SharedValue.After(stored, 0, isNew: true, Name, json));
     }
 
     /// <summary>Gives a cluster and its backups to the account that has created it on another machine. Returns the same object if they have it.</summary>
@@ -50,6 +49,4 @@ internal static class SharedOwner
         );
         return record.With(entry with { Account = account, Region = region, HasSharedOwner = true }) with { Backups = [.. backups] };
     }
-
-    private static string TextOf(ClusterEntry entry) => $"\"{entry.Account} {entry.Region}\"";
 }

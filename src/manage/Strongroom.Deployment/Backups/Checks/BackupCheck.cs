@@ -107,12 +107,12 @@ public sealed class BackupCheck
         }
 
         var position = PositionAt(lastMade, manual);
-        var foreign = _record.Backups.Where(backup =>
+        var foreignBackups = _record.Backups.Where(backup =>
             backup is { IsForeign: true, State: BackupState.Ready, IsDeleted: false, Origin: null } && backup.Content == _cluster.Cluster && IsUsable(backup)
         );
 
         // A restore takes any machine's backup, so the newest of them decides which keys are at risk.
-        var newestForeign = _repository is null ? null : BackupOrder.Newest(foreign.Where(backup => backup.Position?.Epoch <= _epoch));
+        var newestForeign = _repository is null ? null : BackupOrder.Newest(foreignBackups.Where(backup => backup.Position?.Epoch <= _epoch));
         if (newestForeign is not null && (lastMade is null || newestForeign.Created > lastMade))
         {
             position = newestForeign.Position;
@@ -121,7 +121,7 @@ public sealed class BackupCheck
         return new BackupStatus(_cluster.Cluster, _region, _repository, lastMade, problems)
         {
             Position = position,
-            LastOfAnyMachine = _repository is null ? null : foreign.Select(backup => (DateTimeOffset?)backup.Created).Append(lastMade).Max(),
+            LastOfAnyMachine = _repository is null ? null : foreignBackups.Select(backup => (DateTimeOffset?)backup.Created).Append(lastMade).Max(),
         };
     }
 
@@ -158,8 +158,8 @@ public sealed class BackupCheck
             yield return new(BackupProblemKind.NotStored, text, IsFault: true);
         }
 
-        var missing = _restorable.Count(backup => backup.IsMissing);
-        if (missing > 0 && new FormerRepositoryFiles(_layout, _target!).Pending is [var former, ..])
+        var missingCount = _restorable.Count(backup => backup.IsMissing);
+        if (missingCount > 0 && new FormerRepositoryFiles(_layout, _target!).Pending is [var former, ..])
         {
             var formerPlace = RegionFiles.ReadFile(former)?.Store;
             var text = $"backups of {_cluster.Cluster} are not copied from the former repository {formerPlace} yet. `strongroom logs` says why";
@@ -170,9 +170,9 @@ public sealed class BackupCheck
             var text = $"{newest.Backup}, the newest backup of {_cluster.Cluster}, is no longer in the repository {_repository}";
             yield return new(BackupProblemKind.Missing, text, IsFault: true);
         }
-        else if (missing > 0)
+        else if (missingCount > 0)
         {
-            var text = $"the repository {_repository} no longer has {missing} of the older backups of {_cluster.Cluster}";
+            var text = $"the repository {_repository} no longer has {missingCount} of the older backups of {_cluster.Cluster}";
             yield return new(BackupProblemKind.Missing, text, IsFault: false);
         }
 
@@ -181,9 +181,9 @@ public sealed class BackupCheck
             var text = $"{damaged.Backup}, the newest backup of {_cluster.Cluster}, is damaged in the repository {_repository}: {damage}";
             yield return new(BackupProblemKind.Damaged, text, IsFault: true);
         }
-        else if (_restorable.Where(backup => backup is { Damage: not null, IsMissing: false }).ToArray() is [.., var last] older)
+        else if (_restorable.Where(backup => backup is { Damage: not null, IsMissing: false }).ToArray() is [.., var last] damagedOlder)
         {
-            var text = $"the repository {_repository} has damaged {older.Length} of the older backups of {_cluster.Cluster}, such as {last.Backup}";
+            var text = $"the repository {_repository} has damaged {damagedOlder.Length} of the older backups of {_cluster.Cluster}, such as {last.Backup}";
             yield return new(BackupProblemKind.Damaged, text, IsFault: false);
         }
     }
@@ -211,6 +211,7 @@ public sealed class BackupCheck
             yield break;
         }
 
+        // Compare the backups from before this machine's last automatic one with its own backups since then.
         var earlier = BackupOrder.Newest(stored[..lastOwnIndex])!;
         var newest = BackupOrder.Newest(stored[lastOwnIndex..].Where(backup => !backup.IsForeign))!;
         if (earlier.Position != newest.Position && BackupOrder.IsNewer(earlier, newest))
@@ -230,7 +231,7 @@ public sealed class BackupCheck
         }
     }
 
-    // Backups that simply expire are not worth a warning.
+    // Warns of backups that will be deleted before their retention time is over. A normal expiry needs no warning.
     private IEnumerable<BackupProblem> ScheduledDeletions()
     {
         var retention = TimeSpan.FromDays(_record.Find(_cluster.Cluster)?.RetentionDays ?? ClusterEntry.DefaultRetentionDays);
@@ -262,14 +263,13 @@ public sealed class BackupCheck
             return null;
         }
 
-        var text = $"the newest backup of {_cluster.Cluster} is without the KMS whose keys it makes";
+        var lacksKms = $"the newest backup of {_cluster.Cluster} is without the KMS whose keys it makes";
 
         // Only the last attempt to include the KMS counts, because a success makes earlier faults irrelevant.
         var lastAttempt = _restorable.LastOrDefault(backup => backup.HasKms == true || backup.KmsFault is not null);
         if (lastAttempt?.KmsFault is { } cause)
         {
-            var withCause = $"{text}. The attempt to include it ended with: {cause}";
-            return new(BackupProblemKind.WithoutKms, withCause, IsFault: true);
+            return new(BackupProblemKind.WithoutKms, $"{lacksKms}. The attempt to include it ended with: {cause}", IsFault: true);
         }
 
         if (newestManual is not { HasKms: false })
@@ -278,7 +278,7 @@ public sealed class BackupCheck
         }
 
         var hasNewerComplete = lastComplete is { } completed && newestManual.Made is { } made && completed > made;
-        return hasNewerComplete ? null : new(BackupProblemKind.WithoutKms, text, IsFault: false);
+        return hasNewerComplete ? null : new(BackupProblemKind.WithoutKms, lacksKms, IsFault: false);
     }
 
     private bool IsUsable(BackupEntry backup) => IsComplete(backup.HasKms) && backup is { IsMissing: false, Damage: null } && !_regions.IsWaiting(backup);
@@ -286,7 +286,8 @@ public sealed class BackupCheck
     // A backup is incomplete only if it is known to lack the cluster's KMS. Earlier releases have recorded null.
     private bool IsComplete(bool? hasKms) => hasKms != false || !_hasKms;
 
-    // The grace period restarts when the servers start, or get a repository or a KMS. A missing file dates from 1601.
+    // Whether the servers have had enough time to make or store a backup. The grace period restarts when they start, or
+    // get a repository or a KMS. The dates come from files, and a missing file has the year 1601.
     private bool IsGraceOver(DateTimeOffset since)
     {
         if (_now - since <= Grace)
@@ -295,8 +296,8 @@ public sealed class BackupCheck
         }
 
         var servers = new ServerFolders(_layout);
-        DateTime[] beginnings = [servers.Started, _regions.RepositoryChosen(_target ?? _region), servers.KmsConfigured];
-        return beginnings.All(began => (_now - began).Duration() > Grace);
+        DateTime[] graceStarts = [servers.Started, _regions.RepositoryChosen(_target ?? _region), servers.KmsConfigured];
+        return graceStarts.All(start => (_now - start).Duration() > Grace);
     }
 
     private (string File, BackupFile Backup)[] ReadManual() =>

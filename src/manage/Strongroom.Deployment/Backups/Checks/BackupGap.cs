@@ -22,12 +22,12 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
     )
     {
         using var deadline = new AnswerDeadline(within, cancel);
-        var kmsGap = OrDefaultAsync(AskKmsAsync);
+        var askingKms = OrDefaultAsync(AskKmsAsync);
         var members = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster);
         var hsms = await Task.WhenAll(members.Select(hsm => OrDefaultAsync(() => AskHsmAsync(hsm))));
-        var kms = await kmsGap;
+        var kms = await askingKms;
         var newHsmKeys = hsms.DefaultIfEmpty().Max(hsm => hsm.Keys); // All HSMs count the keys of the same store.
-        return new(kms.Exists || hsms.Any(hsm => hsm.Exists), kms.Keys + newHsmKeys);
+        return new BackupGap(kms.Exists || hsms.Any(hsm => hsm.Exists), kms.Keys + newHsmKeys);
 
         // HSMs before release 0.10 report only their keys.
         async Task<BackupGap> AskHsmAsync(HsmRecord record)
@@ -59,15 +59,15 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
             return new(isChanged || servers.ReadDatesOfSettings().Any(written => IsSince(written, began)), report?.NewKeys ?? 0);
         }
 
-        // No answer counts as no change. The schedule asks again a minute later, and `status` names the silent server.
+        // A server that does not answer counts as unchanged. The schedule asks again in a minute, and `status` names it.
         async Task<T?> OrDefaultAsync<T>(Func<Task<T>> ask)
         {
             try
             {
                 return await ask();
             }
-            catch (Exception silent)
-                when (silent
+            catch (Exception failure)
+                when (failure
                         is HsmRefusedException
                             or HsmUnreachableException
                             or RefusalException

@@ -4,8 +4,7 @@ using Strongroom.Deployment.Disk.Backups;
 namespace Strongroom.Deployment.Backups.Contents;
 
 /// <summary>Describes a backup that was made. Epoch and sequence are those of its newest commit.</summary>
-/// <param name="KmsRecords">The number of records of the KMS whose keys the cluster makes. Null if there is no such KMS, or if its records were left
-/// out.</param>
+/// <param name="KmsRecords">The number of records of the cluster's KMS. Null if the backup has no KMS.</param>
 public sealed record BackupDescription(string Cluster, string File, ulong Bytes, ulong Records, ulong Epoch, ulong Sequence, ulong? KmsRecords = null)
 {
     /// <summary>The sequence number of the newest commit of the KMS in the backup. Null without the KMS, and for HSMs of release 0.1.</summary>

@@ -47,14 +47,14 @@ public sealed class KmsInBackups(Layout layout)
     /// <param name="replacesEndpoint">Whether an endpoint without a KMS may be replaced.</param>
     public void RequireRoom(string cluster, bool replacesEndpoint)
     {
-        const string Otherwise = "To restore only the cluster, add --without-kms.";
+        const string WithoutKmsHint = "To restore only the cluster, add --without-kms.";
         var ownKmsCluster = _kms.Read()?.Cluster;
         var kmsCluster = FindOtherWaiting(cluster) ?? ownKmsCluster;
         if (kmsCluster is not null && kmsCluster != cluster)
         {
             throw new RefusalException(
                 $"Nothing was restored: {layout.Root} has the KMS of {kmsCluster}, and a deployment can have only one KMS.",
-                $"Restore the backup into another --dir. {Otherwise}"
+                $"Restore the backup into another --dir. {WithoutKmsHint}"
             );
         }
 
@@ -62,7 +62,7 @@ public sealed class KmsInBackups(Layout layout)
         {
             throw new RefusalException(
                 $"Nothing was restored: {layout.Root} has its own endpoint, and the backup's KMS brings another one.",
-                $"Add --replace-endpoint. The users and access keys of this endpoint then stop working. {Otherwise}"
+                $"Add --replace-endpoint. The users and access keys of this endpoint then stop working. {WithoutKmsHint}"
             );
         }
     }
@@ -126,9 +126,9 @@ public sealed class KmsInBackups(Layout layout)
             var hasSharedKms = store.IsEtcd && await SharedStores.ExistsAsync(store.KmsLocation, cancel);
             return hasSharedKms ? store.KmsLocation : null;
         }
-        catch (StoreException away)
+        catch (StoreException failure)
         {
-            throw new RefusalException($"Cannot look for the KMS's records in etcd: {away.Message}", inner: away);
+            throw new RefusalException($"Cannot look for the KMS's records in etcd: {failure.Message}", inner: failure);
         }
     }
 
@@ -208,13 +208,15 @@ public sealed class KmsInBackups(Layout layout)
         return (endpoint, isWhereItWas);
     }
 
+    // Lists the settings files for a backup. The identity CA's files are added only if there are other settings.
     private WireBackupFile[] FindSettings(DeployedCluster cluster)
     {
         WireBackupFile[] settings = [.. new RepositoriesInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
         return settings is [] ? [] : [.. settings, .. new IdentityCaInBackups(layout, cluster).Find()];
     }
 
-    // Until the move begins, even folders that the backup lacks are in the way. Otherwise two deployments would mix.
+    // Lists the servers' folders that block the restored KMS. Until the move begins, that includes the folders that the
+    // backup lacks, so that the files of two deployments don't mix.
     private string[] ListFoldersInTheWay() => [.. _servers.List().Where(folder => _waiting.IsUntouched || _waiting.Has(folder))];
 
     private string? FindOtherWaiting(string cluster) => WaitingCluster is { } other && other != cluster && ClusterExists(other) ? other : null;

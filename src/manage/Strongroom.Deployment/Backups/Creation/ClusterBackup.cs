@@ -20,10 +20,10 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
         var hsm = await clusters.ServingHsmAsync(cluster, except: null, cancel);
         new SharedSettings(layout).CommitEdits();
         await using var control = new ControlClient(clusters.ControlSocket(hsm));
-        var backup = new KmsInBackups(layout).WriteAsync(cluster, withKms, file, parts => RequestBackupAsync(control, cluster, file, parts, cancel), cancel);
+        var writing = new KmsInBackups(layout).WriteAsync(cluster, withKms, file, parts => RequestBackupAsync(control, cluster, file, parts, cancel), cancel);
 
         // Report the progress twice a second, until the backup has ended.
-        while (report is not null && await Task.WhenAny(backup, Task.Delay(TimeSpan.FromMilliseconds(500), cancel)) != backup)
+        while (report is not null && await Task.WhenAny(writing, Task.Delay(TimeSpan.FromMilliseconds(500), cancel)) != writing)
         {
             try
             {
@@ -37,9 +37,9 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
             }
         }
 
-        var description = await backup;
+        var description = await writing;
 
-        // An HSM of an earlier release refuses this. Its backup can be restored, but can't stop an old disk.
+        // An HSM of an earlier release refuses this. Its backup can be restored, but can't expose a rolled-back disk.
         var proved = await UnlessRefusedAsync(control.ProveBackupAsync(file, cancel));
 
         // Refused if the HSM runs an earlier release, or if another epoch has just begun.
@@ -85,7 +85,7 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
         var (store, files) = parts.Value;
         var reply = await control.BackupAsync(file, store, files, cancel);
         var description = new BackupDescription(cluster.Cluster, file, reply.Bytes, reply.Records, reply.Epoch, reply.Sequence);
-        if (store.Length == 0)
+        if (store.Length == 0) // The backup has settings, but no KMS.
         {
             return description;
         }

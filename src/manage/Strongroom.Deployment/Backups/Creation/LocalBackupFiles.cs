@@ -12,10 +12,8 @@ using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Deployment.Backups.Creation;
 
-/// <summary>
-/// Writes backups, and keeps the root keys that open them. Each region is a folder in DIR. It can also have a
-/// repository outside DIR, which other deployments may share.
-/// </summary>
+/// <summary>Writes backups, and keeps the root keys that open them.</summary>
+/// <remarks>Each region is a folder in DIR, and can have an outside repository that other deployments share.</remarks>
 public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 {
     private const string LostKms =
@@ -36,7 +34,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         {
             return await WriteAsync(hasKms) with { KmsFault = isKmsLost ? LostKms : null };
         }
-        catch (Exception refused) when (hasKms && refused is HsmRefusedException or RefusalException && !cancel.IsCancellationRequested)
+        catch (Exception refused) when (hasKms && refused is (HsmRefusedException or RefusalException) && !cancel.IsCancellationRequested)
         {
             // A damaged KMS must not prevent a backup of the cluster.
             return await WriteAsync(withKms: false) with { KmsFault = (refused as HsmRefusedException)?.Cause ?? refused.Message };
@@ -86,14 +84,14 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 
     public IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known)
     {
-        var found = _regions.FindBackups(known);
-        if (found is [])
+        var newBackups = _regions.FindBackups(known);
+        if (newBackups is [])
         {
             return [];
         }
 
-        _rootKeys.Keep(DeploymentFile.Read(layout).Hsms.Where(hsm => found.Any(backup => backup.File.Hsm == hsm.Hsm)));
-        return found;
+        _rootKeys.Keep(DeploymentFile.Read(layout).Hsms.Where(hsm => newBackups.Any(backup => backup.File.Hsm == hsm.Hsm)));
+        return newBackups;
     }
 
     public async Task<WrittenBackup> CopyBackupAsync(BackupEntry source, BackupEntry copy, CancellationToken cancel)
@@ -136,13 +134,16 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 
     public async Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel)
     {
-        if (Array.Find(records.Current.Backups, entry => entry.Backup == backup) is { } listed && !_regions.HasFileOf(listed))
+        var listed = Array.Find(records.Current.Backups, entry => entry.Backup == backup);
+        if (listed is null || _regions.HasFileOf(listed))
         {
-            using var repository = OpenRepositoryOf(listed);
-            if (repository is not null)
-            {
-                await DeletionNotices.UpdateAsync(records, repository, await repository.ListByNameAsync(cancel), listed, now, cancel);
-            }
+            return; // A backup that is still in DIR needs no notice in the repository.
+        }
+
+        using var repository = OpenRepositoryOf(listed);
+        if (repository is not null)
+        {
+            await DeletionNotices.UpdateAsync(records, repository, await repository.ListByNameAsync(cancel), listed, now, cancel);
         }
     }
 

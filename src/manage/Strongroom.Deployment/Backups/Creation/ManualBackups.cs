@@ -48,8 +48,9 @@ public sealed class ManualBackups(Layout layout)
             );
         }
 
-        var reportedRun = progress?.StepAsync(time, "backing up", () => RunAsync(progress.Working), made => made.Backup.Describe());
-        var result = await (reportedRun ?? RunAsync(report: null));
+        var result = progress is null
+            ? await RunAsync(report: null)
+            : await progress.StepAsync(time, "backing up", () => RunAsync(progress.Working), made => made.Backup.Describe());
         if (result.Backup.UnusableKeys > 0)
         {
             progress?.Warning($"The backup can restore only the other keys, so keep the earlier backups. {BackupFindings.ToRepairKeys}");
@@ -164,10 +165,8 @@ public sealed class ManualBackups(Layout layout)
             };
         }
 
-        return made with
-        {
-            File = $"{repository.Store.TrimEnd('/')}/{Path.GetFileName(file)}",
-        };
+        var storedFile = $"{repository.Store.TrimEnd('/')}/{Path.GetFileName(file)}";
+        return made with { File = storedFile };
     }
 
     /// <summary>Whether a KMS server is enrolled in the cluster, but the KMS's records are missing, as after a restore without them.</summary>
@@ -182,11 +181,11 @@ public sealed class ManualBackups(Layout layout)
         return (await _clusters.ReportAsync(hsm, cancel)).Module.HasKmsServers;
     }
 
-    // The servers delete the file when it has arrived. Returns why it has not; null if it has.
+    // Waits until the servers have uploaded a backup and deleted its local file. Returns null then, or else the cause.
     internal async Task<string?> AwaitArrivalAsync(string region, string id, TimeProvider time, CancellationToken cancel)
     {
-        var untilFound = new PollTimer(FoundWithin, time);
-        var untilStored = new PollTimer(StoredWithin, time);
+        var pickUpTimer = new PollTimer(FoundWithin, time);
+        var uploadTimer = new PollTimer(StoredWithin, time);
         while (new RegionFiles(layout).HasFileOf(region, id))
         {
             var record = ApiFile.ReadFrom(layout);
@@ -195,17 +194,17 @@ public sealed class ManualBackups(Layout layout)
                 return fault.Cause;
             }
 
-            if (untilFound.IsOver && record.Backups.All(backup => backup.Backup != id))
+            if (pickUpTimer.IsOver && record.Backups.All(backup => backup.Backup != id))
             {
                 return "the deployment's servers, which move it, do not run.";
             }
 
-            if (untilStored.IsOver)
+            if (uploadTimer.IsOver)
             {
                 return $"the repository has not taken it within {StoredWithin.TotalMinutes} minutes.";
             }
 
-            await untilStored.PauseAsync(cancel);
+            await uploadTimer.PauseAsync(cancel);
         }
 
         return null;

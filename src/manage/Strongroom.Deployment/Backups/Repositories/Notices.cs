@@ -26,7 +26,8 @@ internal static class Notices
     /// <summary>Keeps only the newest file of each notice. On equal dates, a withdrawal (not empty) wins.</summary>
     public static IReadOnlyList<StoredFile> Resolve(IEnumerable<StoredFile> files)
     {
-        var byIsNotice = files.ToLookup(file => Endings.Contains(Path.GetExtension(OriginalOf(file.Name))) && file.Version is null);
+        static bool IsCurrentNotice(StoredFile file) => Endings.Contains(Path.GetExtension(OriginalOf(file.Name))) && file.Version is null;
+        var byIsNotice = files.ToLookup(IsCurrentNotice);
         var byNotice = byIsNotice[true].GroupBy(file => OriginalOf(file.Name));
         var newest = byNotice.Select(group => group.MaxBy(file => (file.Written, file.Bytes))! with { Name = group.Key });
         return [.. byIsNotice[false], .. newest];
@@ -51,6 +52,7 @@ internal static class Notices
         }
     }
 
+    // Writes a notice and reads it back. If the repository can't overwrite it, writes a successor NOTICE~RANDOM instead.
     private static async Task WriteAsync(IBackupRepository repository, string name, byte[] content, CancellationToken cancel)
     {
         try
@@ -64,7 +66,8 @@ internal static class Notices
             return;
         }
 
-        if (!(await repository.ReadSmallAsync(name, version: null, cancel)).AsSpan().SequenceEqual(content))
+        var readBack = await repository.ReadSmallAsync(name, version: null, cancel);
+        if (!readBack.AsSpan().SequenceEqual(content))
         {
             throw new IOException($"The copy of {name} was damaged when it was read back.");
         }

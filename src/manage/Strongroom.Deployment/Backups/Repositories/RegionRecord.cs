@@ -58,8 +58,8 @@ public sealed record RegionRecord(int Format, string Store)
                 return null;
             }
 
-            var place = Store[Scheme.Length..].Trim('/').Split('/', 2);
-            return (place[0], place.Length == 2 ? place[1] + "/" : "");
+            var parts = Store[Scheme.Length..].Trim('/').Split('/', 2);
+            return (parts[0], parts.Length == 2 ? parts[1] + "/" : "");
         }
     }
 

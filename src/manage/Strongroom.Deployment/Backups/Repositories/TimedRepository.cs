@@ -22,33 +22,30 @@ internal sealed class TimedRepository(IBackupRepository repository, string place
     public async Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel)
     {
         IReadOnlyList<StoredFile> files = [];
-        await RunAsync(
-            "list its files",
-            withVersions || HasManyFiles ? ListWithin : MaxSilence,
-            async (_, limit) => files = await repository.ListAsync(withVersions, limit),
-            cancel
-        );
+        var timeout = withVersions || HasManyFiles ? ListWithin : MaxSilence;
+        await RunAsync("list its files", timeout, async (_, token) => files = await repository.ListAsync(withVersions, token), cancel);
         return files;
     }
 
     public Task PutAsync(string name, Stream content, CancellationToken cancel) =>
-        RunAsync($"write {name}", MaxSilence, (moved, limit) => repository.PutAsync(name, new WatchedStream(content, moved), limit), cancel);
+        RunAsync($"write {name}", MaxSilence, (onProgress, token) => repository.PutAsync(name, new WatchedStream(content, onProgress), token), cancel);
 
     public Task GetAsync(string name, string? version, Stream target, CancellationToken cancel) =>
-        RunAsync($"read {name}", MaxSilence, (moved, limit) => repository.GetAsync(name, version, new WatchedStream(target, moved), limit), cancel);
+        RunAsync($"read {name}", MaxSilence, (onProgress, token) => repository.GetAsync(name, version, new WatchedStream(target, onProgress), token), cancel);
 
     public Task DeleteAsync(string name, CancellationToken cancel) =>
-        RunAsync($"delete {name}", MaxSilence, (_, limit) => repository.DeleteAsync(name, limit), cancel);
+        RunAsync($"delete {name}", MaxSilence, (_, token) => repository.DeleteAsync(name, token), cancel);
 
     public async Task<string[]> DeleteBatchAsync(string[] names, CancellationToken cancel)
     {
         var remaining = names;
-        await RunAsync($"delete {names.Length} files", ListWithin, async (_, limit) => remaining = await repository.DeleteBatchAsync(names, limit), cancel);
+        await RunAsync($"delete {names.Length} files", ListWithin, async (_, token) => remaining = await repository.DeleteBatchAsync(names, token), cancel);
         return remaining;
     }
 
     public void Dispose() => repository.Dispose();
 
+    // Runs a request with a deadline. The request gets an action that restarts the deadline whenever data has moved.
     private async Task RunAsync(string request, TimeSpan within, Func<Action, CancellationToken, Task> run, CancellationToken cancel)
     {
         using var deadline = new CancellationTokenSource(within, time);
@@ -73,7 +70,7 @@ internal sealed class TimedRepository(IBackupRepository repository, string place
         void RestartDeadline() => deadline.CancelAfter(within);
     }
 
-    private sealed class WatchedStream(Stream inner, Action moved) : Stream
+    private sealed class WatchedStream(Stream inner, Action onProgress) : Stream
     {
         public override bool CanRead => inner.CanRead;
 
@@ -91,13 +88,13 @@ internal sealed class TimedRepository(IBackupRepository repository, string place
 
         public override int Read(byte[] buffer, int offset, int count)
         {
-            moved();
+            onProgress();
             return inner.Read(buffer, offset, count);
         }
 
         public override void Write(byte[] buffer, int offset, int count)
         {
-            moved();
+            onProgress();
             inner.Write(buffer, offset, count);
         }
 

@@ -3,10 +3,8 @@ using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Repositories;
 
-/// <summary>
-/// Moves files to and from a repository. A repository can confirm an upload and still damage it, so each upload is read
-/// back. Hashes are SHA-256 in hexadecimal digits.
-/// </summary>
+/// <summary>Moves files to and from a repository. Hashes are SHA-256 in hexadecimal.</summary>
+/// <remarks>Each upload is read back, because a repository can confirm an upload and still damage it.</remarks>
 internal static class Transfers
 {
     private const int MaxSmallBytes = 256 << 10;
@@ -87,12 +85,13 @@ internal static class Transfers
             await repository.GetAsync(name, version, target, cancel);
             return buffer[..(int)target.Position];
         }
-        catch (NotSupportedException)
+        catch (NotSupportedException) // A MemoryStream over a fixed buffer throws this when it is full.
         {
             throw new DamagedManifestException($"{name} has more than {MaxSmallBytes} bytes.");
         }
     }
 
+    /// <summary>Downloads a stored file into <paramref name="copy"/>, and returns its hash.</summary>
     public static async Task<string> HashAsync(this IBackupRepository repository, string name, string? version, Stream copy, CancellationToken cancel)
     {
         using var hash = SHA256.Create();

@@ -117,10 +117,9 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
 
     /// <summary>Returns this machine's name if an unfinished restore has created an etcd. Otherwise returns null.</summary>
     public static string? FindEarlierMachine(Layout layout) =>
-        DeploymentFile
-            .Read(layout)
-            .Clusters.FirstOrDefault(cluster => cluster.Member is not null && new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster) is not null)
-            ?.Member?.Name;
+        DeploymentFile.Read(layout).Clusters.FirstOrDefault(cluster => cluster.Member is not null && IsBeingRestored(layout, cluster))?.Member?.Name;
+
+    private static bool IsBeingRestored(Layout layout, DeployedCluster cluster) => new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster) is not null;
 
     /// <returns>The parts that could not be restored.</returns>
     public async Task<IReadOnlyList<RefusalException>> RunAsync(CancellationToken cancel)
@@ -167,7 +166,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         _checks = new(layout, input, _earlierRun, progress);
         _checks.RequireRoom(hsms);
 
-        // Skip this for a cluster that no unfinished restore has loaded, because a later step refuses that.
+        // Skip the comparison if the cluster is already here without an unfinished restore. A later step refuses that.
         if (_earlierRun is not null || !hsms.Any(hsm => layout.HasJoined(hsm.Id)))
         {
             new EarlierChoices(layout, Cluster, hsms.FirstOrDefault()).Require(_newHsm.Given, EarlierChoices.InEmptyFolder(layout));
@@ -206,9 +205,8 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private async Task LoadAsync(CancellationToken cancel)
     {
         CryptographicOperations.ZeroMemory(input.RootsPassphrase); // Only the earlier step "certify" needs it.
-        UpdateJournal(_ =>
-            new(BackupFingerprint.Of(input.Path), _options.WithoutKms, _options.WithoutRegionStore) { Id = Path.GetFileNameWithoutExtension(input.Path) }
-        );
+        var id = Path.GetFileNameWithoutExtension(input.Path);
+        UpdateJournal(_ => new LoadedBackup(BackupFingerprint.Of(input.Path), _options.WithoutKms, _options.WithoutRegionStore) { Id = id });
         new SharedSettings(layout).PrepareRestore(Cluster.Cluster, IsTrial);
         try
         {
@@ -225,7 +223,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
             _copies.Delete();
         }
 
-        // The HSM also refuses if it has continued the load of a killed run. After a load, its state is Unaccepted.
+        // The HSM also refuses if it has meanwhile finished the load of a killed run. Its state is then Unaccepted.
         var description = await _clusters.DescribeHsmAsync(Hsm, cancel);
         if ((HsmState)description.State != HsmState.Unaccepted)
         {
@@ -331,7 +329,8 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private void UpdateJournal(Func<LoadedBackup?, LoadedBackup?> change) =>
         _journal.Change(LoadedBackup.Command, Cluster.Cluster, entry => entry is null ? null : entry with { Backup = change(entry.Backup) });
 
-    // An HSM that got its secret through a pipe is sealed again. So the next run reads the same lines, and a mistyped new passphrase can't go unnoticed.
+    // Returns the error for a failed load. If the HSM got its secret through a pipe, this also seals it again. So the
+    // next run reads the same lines, and a mistyped new passphrase can't go unnoticed.
     private async Task<RefusalException> ExplainFailureAsync(CancellationToken cancel)
     {
         var failed = $"{Hsm.Hsm} did not restore the backup; the line above says why.";

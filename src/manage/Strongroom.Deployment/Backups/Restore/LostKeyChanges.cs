@@ -2,10 +2,8 @@ using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Backups.Restore;
 
-/// <summary>
-/// Tells the admins that an acceptance undoes changes of KMS keys. No server has a copy from which it could repeat or even list them, as it does for IAM
-/// users. Only the trail has them.
-/// </summary>
+/// <summary>Tells the admins that an acceptance undoes changes of KMS keys.</summary>
+/// <remarks>Only the trail has them. Unlike for IAM users, no server has a copy to repeat or list them from.</remarks>
 internal sealed class LostKeyChanges(Layout layout, IProgress<ProgressReport> progress)
 {
     private const string Consequence = "A revoked grant is valid again, a tightened key policy is undone, and a disabled key is enabled.";

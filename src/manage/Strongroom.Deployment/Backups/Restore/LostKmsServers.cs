@@ -37,12 +37,12 @@ internal sealed class LostKmsServers(Layout layout, DeployedCluster cluster, IPr
     {
         var report = await ReadReportAsync(cancel);
         var kms = new KmsFiles(layout).Require();
-        var others = report.KmsLagSeconds.Keys.Where(server => server != kms.Server && !HasMachine(server));
+        var otherServers = report.KmsLagSeconds.Keys.Where(server => server != kms.Server && !HasMachine(server));
 
         // If the names were not recorded, any server may have been enrolled after the restore. So a person decides.
-        var ofBackup = _file.Read();
-        var areNamesRecorded = ofBackup.Length > 0;
-        var lost = areNamesRecorded ? others.Intersect(ofBackup) : others;
+        var serversInBackup = _file.Read();
+        var areNamesRecorded = serversInBackup.Length > 0;
+        var lost = areNamesRecorded ? otherServers.Intersect(serversInBackup) : otherServers;
         var remaining = new Queue<string>(lost.Order(StringComparer.Ordinal));
 
         // With an etcd that Strongroom does not run, servers on other machines may have survived the HSMs.

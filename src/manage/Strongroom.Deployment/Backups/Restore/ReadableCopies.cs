@@ -5,7 +5,7 @@ namespace Strongroom.Deployment.Backups.Restore;
 /// <summary>Copies a backup and its root key into DIR if the service's sandbox hides them from the HSM.</summary>
 internal sealed class ReadableCopies(DownloadFolder folder, RestoreOptions options)
 {
-    // RepositoryRestore has put such a backup into the folder, and deletes it later.
+    // A downloaded backup is already in the folder, and RepositoryRestore deletes it later.
     private bool IsDownloaded => options.Source is not null;
 
     /// <returns>The path and the options to give to the HSM.</returns>

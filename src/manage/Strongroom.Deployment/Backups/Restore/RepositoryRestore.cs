@@ -53,7 +53,8 @@ public sealed class RepositoryRestore(
     public async Task<IReadOnlyList<RefusalException>> RunAsync(Restore? restore, CancellationToken cancel)
     {
         // Destroy the plaintext root key if a signal ends the process, such as while it waits for a person.
-        var handlers = Array.ConvertAll(restore is null ? [] : Signals, signal => PosixSignalRegistration.Create(signal, _ => _folder.ShredRootKey()));
+        var signals = restore is null ? [] : Signals;
+        var handlers = Array.ConvertAll(signals, signal => PosixSignalRegistration.Create(signal, _ => _folder.ShredRootKey()));
         try
         {
             return await TryEachAsync(restore, cancel);
@@ -144,6 +145,7 @@ public sealed class RepositoryRestore(
 
     private void RequireUsable(ListedBackup backup, bool needsKms, string[] skipped)
     {
+        // A backup that the operator has named is tried despite a fault, as long as it has a file.
         var isNamedAndPresent = Backup is not null && backup.Files is not [];
         if (backup.Fault is { } fault && !isNamedAndPresent)
         {
@@ -161,6 +163,7 @@ public sealed class RepositoryRestore(
         }
     }
 
+    // Returns the backups to try, in order: only the named one, or else all backups of the cluster.
     private ListedBackup[] ListCandidates(ListedBackup[] all)
     {
         if (Backup is null)
@@ -227,7 +230,7 @@ public sealed class RepositoryRestore(
             var restoreOptions = options with
             {
                 RootKey = needsRootKey ? WriteRootKey(backup, rootKey) : options.RootKey,
-                AtLeast = claimedPosition ?? new(0, 0),
+                AtLeast = claimedPosition ?? new BackupPosition(0, 0), // Null would mean a file that a person chose.
                 Source = (settings, regionKey),
                 IsDoubtful = IsDoubtful,
                 IdentityCa = backup.Manifest?.IdentityCa,
@@ -256,10 +259,9 @@ public sealed class RepositoryRestore(
                     _folder.Create();
                 }
 
-                var fetching = path is null
-                    ? repository.HashAsync(version.Name, version.Version, Stream.Null, cancel)
-                    : repository.DownloadAsync(version.Name, version.Version, path, cancel);
-                var hash = await fetching;
+                var hash = path is null
+                    ? await repository.HashAsync(version.Name, version.Version, Stream.Null, cancel)
+                    : await repository.DownloadAsync(version.Name, version.Version, path, cancel);
                 if (backup.Entry is null || backup.Entry.MatchesHash(hash))
                 {
                     return;

@@ -17,6 +17,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     private readonly RestoreOptions _options = input.Options;
     private readonly KmsInBackups _kms = new(layout);
 
+    /// <summary>Whether a restored KMS waits to be put into use, and is not known to be another cluster's.</summary>
     public bool IsKmsWaiting => new RestoredKmsFolder(layout).Exists && (_kms.WaitingCluster ?? _cluster) == _cluster;
 
     public void RequireRoom(HsmRecord[] hsms)
@@ -72,17 +73,17 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         }
     }
 
-    // The journal stores --drill under its former name.
+    // The journal stores --drill under its former name, --without-region-store.
     public static bool IsDrill(JournalEntry restore) => restore.Backup is { WithoutRegionStore: true } || restore.Options.Contains("--without-region-store");
 
     /// <summary>Only warns if the CAs differ: their loss must not lose the keys, and manifests can be forged.</summary>
-    public static void CompareIdentityCas(string ceremony, string? ofBackup, IProgress<ProgressReport> progress)
+    public static void CompareIdentityCas(string ceremony, string? backupCaId, IProgress<ProgressReport> progress)
     {
-        if (ofBackup is null)
+        if (backupCaId is null)
         {
             progress.Note($"The backup's identity CAs are unknown. Check that {ceremony} has the right ones, because the restored cluster accepts no others.");
         }
-        else if (IdentityCaId.Differs(ceremony, ofBackup))
+        else if (IdentityCaId.Differs(ceremony, backupCaId))
         {
             progress.Warning(
                 $"Warning: {ceremony} has other identity CAs than the backup's cluster. The restored cluster will refuse the original CAs for new HSMs and renewals.\n"
@@ -138,7 +139,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
             return;
         }
 
-        // The CloudHSM API leaves the KMS waiting, and has no entry in the journal.
+        // Continue if only the KMS is left. A restore by the CloudHSM API also ends so, without an entry in the journal.
         var hasCluster = state is HsmRunState.Unaccepted or HsmRunState.Active;
         if (IsKmsWaiting && (isSameBackup || !isRecorded) && hasCluster)
         {
@@ -184,7 +185,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         return isWithoutKms ? "--without-kms" : null;
     }
 
-    // A backup must open on another machine, so it does not say whether its HSM had a TPM.
+    // Returns the backup's root of trust. That is never a TPM, because a backup must open on another machine.
     private string DefaultRoot(BackupFile backup, BackupShares? shares)
     {
         const string Options = "add --root-of-trust tpm2 or --root-of-trust tpm2+passphrase";

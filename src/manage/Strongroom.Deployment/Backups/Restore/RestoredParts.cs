@@ -34,9 +34,8 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
     {
         if (_kms.WaitingCluster is { } other && other != cluster.Cluster)
         {
-            Missing.Add(
-                new($"The backup's KMS was not restored, because the KMS of {other} waits in {_kms.Arrival}.", "Restore the backup into another --dir.")
-            );
+            var cause = $"The backup's KMS was not restored, because the KMS of {other} waits in {_kms.Arrival}.";
+            Missing.Add(new RefusalException(cause, "Restore the backup into another --dir."));
             return;
         }
 
@@ -103,11 +102,11 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
     }
 
-    private void SetAside(string what)
+    private void SetAside(string description)
     {
-        if (_kms.SetAside(time) is { } aside)
+        if (_kms.SetAside(time) is { } folder)
         {
-            progress.Done($"moved this deployment's {what}, with its users and access keys, to {aside}");
+            progress.Done($"moved this deployment's {description}, with its users and access keys, to {folder}");
         }
     }
 
@@ -125,7 +124,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
     public async Task InstallRepositoriesAsync(bool takesRepositories, CancellationToken cancel, (RegionRecord Store, string? Key)? source = null)
     {
         var regions = new RegionFiles(layout);
-        var isChosenHere = regions.Stored.Contains(regions.RegionOf(cluster));
+        var hadRepository = regions.Stored.Contains(regions.RegionOf(cluster));
         if (takesRepositories)
         {
             if (new SettingsInBackups(layout, cluster).Install())
@@ -144,28 +143,28 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         var repository = new RestoredRepository(layout, cluster, progress);
         if (takesRepositories && source is { } origin)
         {
-            await repository.ChoosePlaceAsync(origin.Store, origin.Key, isChosenHere, cancel);
+            await repository.ChoosePlaceAsync(origin.Store, origin.Key, hadRepository, cancel);
         }
 
-        if (regions.ReadTarget(regions.RegionOf(cluster)) is not { } place)
+        if (regions.ReadTarget(regions.RegionOf(cluster)) is not { } target)
         {
             progress.Warning($"Its backups stay on this machine, in {layout.Regions}. `strongroom backup repository set` sends them elsewhere.");
             return;
         }
 
-        var notArriving = $"The backups of {cluster.Cluster} go to {place.Store}, but don't arrive there yet.";
+        var notArriving = $"The backups of {cluster.Cluster} go to {target.Store}, but don't arrive there yet.";
         try
         {
-            var listed = await ListedBackup.ListAsync(place, cancel);
+            var listed = await ListedBackup.ListAsync(target, cancel);
             await OutrankStoredBackupsAsync(listed, cancel);
-            if (takesRepositories && await repository.ChooseKeyAsync(place, listed, source?.Key, cancel) is { } staleKeyAdvice)
+            if (takesRepositories && await repository.ChooseKeyAsync(target, listed, source?.Key, cancel) is { } staleKeyAdvice)
             {
                 Missing.Add(staleKeyAdvice);
             }
 
-            ServiceFolders.Require(layout, place);
-            progress.Done($"its daily backups go to {place.Store}");
-            if (takesRepositories && source?.Store.Store is { } sourceStore && sourceStore != place.Store)
+            ServiceFolders.Require(layout, target);
+            progress.Done($"its daily backups go to {target.Store}");
+            if (takesRepositories && source?.Store.Store is { } sourceStore && sourceStore != target.Store)
             {
                 progress.Warning(
                     $"That was the repository when the backup was made. If {sourceStore} has replaced it, choose that again with `strongroom backup repository set`. "

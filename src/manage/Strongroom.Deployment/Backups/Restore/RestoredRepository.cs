@@ -121,7 +121,8 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
     private async Task<bool> IsNamedByNewestBackupAsync(RegionRecord source, CancellationToken cancel)
     {
         var listed = await ListedBackup.ListAsync(source, cancel);
-        return IsPlaceOf(source, NewestIn(listed.Where(backup => backup.Entry?.NamedStore is not null))?.Backup.NamedStore);
+        var newest = NewestIn(listed.Where(backup => backup.Entry?.NamedStore is not null));
+        return IsPlaceOf(source, newest?.Backup.NamedStore);
     }
 
     private async Task<KeyUse> FindUseAsync(RegionRecord repository, ListedBackup[] listed, string key, CancellationToken cancel)
@@ -131,11 +132,11 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
         var withKey = Array.FindAll(listed, backup => backup.Manifest?.RegionKeyId == id);
         if (withKey is [])
         {
-            var opensLogs = await OpensLogsAsync(new(repository, Convert.FromHexString(key), cluster.Cluster), cancel);
-            return opensLogs ? KeyUse.AfterAllBackups : KeyUse.NotRecent;
+            var logs = new LogRepository(repository, Convert.FromHexString(key), cluster.Cluster);
+            return await OpensLogsAsync(logs, cancel) ? KeyUse.AfterAllBackups : KeyUse.NotRecent;
         }
 
-        // A deployment can change its key after it has deleted this cluster.
+        // A newer backup of another cluster counts too, because a deployment can change its key after deleting this one.
         var isUsedLater = withKey.Any(backup => backup.Entry!.Content != cluster.Cluster && backup.Entry.Created > newest?.Backup.Created);
         return newest?.RegionKeyId == id || isUsedLater ? KeyUse.NewestBackup : KeyUse.NotRecent;
     }

@@ -235,8 +235,9 @@ public sealed class StoreAcceptance(
         // The KMS opens its records as soon as an HSM serves, so it must be told first.
         var announcement = KmsReturn.Announce(layout, cluster);
         var needsKmsDecision = isFork && !IsRecovering;
-        var shared = needsKmsDecision && FindSharedRecords() is { IsUndecided: false } records ? records : null;
-        shared?.RequireDecision();
+        // Keep the KMS's shared records only if this call marks them as undecided, so that a failure can undo that.
+        var markedRecords = needsKmsDecision && FindSharedRecords() is { IsUndecided: false } records ? records : null;
+        markedRecords?.RequireDecision();
         var hsm = _clusters.Hsms(cluster).First(other => other.Hsm == id);
         try
         {
@@ -245,7 +246,7 @@ public sealed class StoreAcceptance(
         }
         catch (HsmUnreachableException unsent) when (!unsent.MayHaveTakenEffect)
         {
-            shared?.RequireNoDecision();
+            markedRecords?.RequireNoDecision();
             announcement?.NoteStaying();
             throw;
         }
@@ -254,7 +255,7 @@ public sealed class StoreAcceptance(
             var description = await _clusters.DescribeHsmAsync(hsm, cancel);
             if ((HsmState)description.State is not (HsmState.Active or HsmState.Initialized))
             {
-                shared?.RequireNoDecision();
+                markedRecords?.RequireNoDecision();
                 announcement?.NoteStaying();
                 throw;
             }
@@ -277,6 +278,7 @@ public sealed class StoreAcceptance(
         return credentials;
     }
 
+    // Returns null unless this machine has a server of the cluster's KMS whose records are shared.
     private OlderRecords? FindSharedRecords()
     {
         var files = new KmsFiles(layout);

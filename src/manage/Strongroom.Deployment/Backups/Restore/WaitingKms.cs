@@ -46,7 +46,7 @@ public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress
     private async Task<IReadOnlyList<RefusalException>> InstallAsync(CancellationToken cancel)
     {
         using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
-        if (new KmsInBackups(layout).WaitingCluster is not { } waiting)
+        if (new KmsInBackups(layout).WaitingCluster is not { } waitingCluster)
         {
             var kms = new KmsFiles(layout).Read()
                 ?? throw new RefusalException($"No restored KMS waits in {layout.Root}.", "Name a backup that has the KMS with --backup.");
@@ -55,8 +55,8 @@ public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress
         }
 
         // A trial stays a trial, even if another command finishes it.
-        var isTrial = options.WithoutRegionStore || new Journal(layout).Find(LoadedBackup.Command, waiting) is { Backup.WithoutRegionStore: true };
-        var cluster = new ClusterControl(layout).Find(waiting);
+        var isTrial = options.WithoutRegionStore || new Journal(layout).Find(LoadedBackup.Command, waitingCluster) is { Backup.WithoutRegionStore: true };
+        var cluster = new ClusterControl(layout).Find(waitingCluster);
         if (!isTrial)
         {
             new LostKmsServersFile(layout, cluster.Id).Create();
@@ -65,11 +65,11 @@ public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress
         var parts = new RestoredParts(layout, cluster, progress, time) { IsTrial = isTrial };
         new SharedSettings(layout).PrepareRestoreOfKms();
         await parts.InstallKmsAsync(options.Address, replacesEndpoint: true, cancel);
-        await parts.InstallRepositoriesAsync(!isTrial, cancel);
-        if (new Journal(layout).Find(LoadedBackup.Command, waiting) is { IsPaused: false } interrupted)
+        await parts.InstallRepositoriesAsync(takesRepositories: !isTrial, cancel);
+        if (new Journal(layout).Find(LoadedBackup.Command, waitingCluster) is { IsPaused: false } interrupted)
         {
-            // At most the acceptance is left, and the HSM's state shows that.
-            new Journal(layout).Change(interrupted.Command, waiting, _ => interrupted with { IsPaused = true });
+            // Mark the interrupted restore as paused. At most the acceptance is left, and the HSM's state shows that.
+            new Journal(layout).Change(interrupted.Command, waitingCluster, _ => interrupted with { IsPaused = true });
         }
 
         return parts.Missing;

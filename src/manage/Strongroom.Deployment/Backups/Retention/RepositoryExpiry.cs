@@ -84,10 +84,7 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
             }
             else
             {
-                // The notices go last, so that an interrupted run continues.
-                string[] endings = [BackupManifest.Ending, RegionUpload.Ending, .. Notices.Endings];
-                var ofBackup = endings.SelectMany(ending => FilesNamed(backup.Id + ending).OrderBy(file => file.Written));
-                var refusal = await TryDeleteAsync(repository, [.. ofBackup.Select(file => file.Name).Distinct()], cancel);
+                var refusal = await TryDeleteAsync(repository, ListNamesToDelete(backup, files), cancel);
                 if (refusal is null)
                 {
                     progress.Line($"{backup.Id} is deleted.");
@@ -123,8 +120,6 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
 
         return refused;
 
-        IEnumerable<StoredFile> FilesNamed(string name) => files.Where(file => Notices.OriginalOf(file.Name) == name);
-
         bool IsDue(ListedBackup backup)
         {
             var isOld = AgeOf(backup).TotalDays >= keptDays;
@@ -151,7 +146,15 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
             now - versions[backup.Id + ending].FirstOrDefault(file => file is { Version: null, Bytes: 0 })?.Written;
     }
 
-    // These are left by probes, and by deployments whose deletion was interrupted or has nothing left to delete.
+    // Lists a backup's files in the order of deletion. The notices go last, so that the next run can finish the job.
+    private static string[] ListNamesToDelete(ListedBackup backup, IReadOnlyList<StoredFile> files)
+    {
+        string[] endings = [BackupManifest.Ending, RegionUpload.Ending, .. Notices.Endings];
+        var byName = files.OrderBy(file => file.Written).ToLookup(file => Notices.OriginalOf(file.Name), file => file.Name);
+        return [.. endings.SelectMany(ending => byName[backup.Id + ending]).Distinct()];
+    }
+
+    // Deletes probes, and notices whose backup no longer exists, once they are a day old.
     private static async Task DeleteLeftOversAsync(
         IBackupRepository repository,
         IEnumerable<StoredFile> files,
@@ -168,11 +171,11 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
         }
     }
 
-    private static bool IsLeftOver(string name, HashSet<string> backups)
+    private static bool IsLeftOver(string name, HashSet<string> backupIds)
     {
         var id = Path.GetFileNameWithoutExtension(name);
         var isNotice = Notices.Endings.Contains(Path.GetExtension(name)) && ResourceName.IsOf(id, "backup-");
-        return ResourceName.IsOf(name, "probe-") || (isNotice && !backups.Contains(id));
+        return ResourceName.IsOf(name, "probe-") || (isNotice && !backupIds.Contains(id));
     }
 
     // Returns each cluster's newest whole backup, and the older ones that no newer one replaces. A forged manifest
@@ -203,6 +206,7 @@ public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgr
         return lastWhole;
     }
 
+    // Deletes the files in order. Returns the first refusal, or null if all are deleted.
     private static async Task<DeletionRefusedException?> TryDeleteAsync(IBackupRepository repository, string[] names, CancellationToken cancel)
     {
         try

@@ -30,29 +30,29 @@ public static class UnexpiringBackups
     private static IEnumerable<Finding> FindForeign(Layout layout, ApiRecord record, string region, DateTimeOffset now)
     {
         var requests = ExpiryRequest.ReadAll(layout, region);
-        var lost = new LostBackups(layout, region);
+        var lostBackups = new LostBackups(layout, region);
         foreach (var machine in ForeignBackups.In(record, region).Where(machine => machine.IsSilent(now)))
         {
             var subject = $"backups of {machine.Newest.Content} by a deployment that has stored none for {(now - machine.Newest.Created).Days} days";
-            var expire = OwnCommand.In(layout, "backup repository expire", "--region", region, "--cluster", machine.Newest.Content);
+            var expireCommand = OwnCommand.In(layout, "backup repository expire", "--region", region, "--cluster", machine.Newest.Content);
             var expiring = machine.Backups.Where(IsMeantToExpire).ToArray();
-            var kept = expiring.Where(backup => lost.WhyKept(machine, backup, requests[backup.Backup], record) is not null);
+            var kept = expiring.Where(backup => lostBackups.WhyKept(machine, backup, requests[backup.Backup], record) is not null);
             var expiringIds = expiring.Select(backup => backup.Backup);
-            if (NameFirst(expiringIds.Except(requests.Keys)) is { } unrequested)
+            if (NameFirst(expiringIds.Except(requests.Keys)) is { } unrequestedNames)
             {
-                yield return Unexpiring($"{subject} do not expire: {unrequested}", $"If that deployment is lost: {expire}");
+                yield return Unexpiring($"{subject} do not expire: {unrequestedNames}", $"If that deployment is lost: {expireCommand}");
             }
-            else if (NameFirst(kept.Select(backup => backup.Backup)) is { } last)
+            else if (NameFirst(kept.Select(backup => backup.Backup)) is { } keptNames)
             {
                 yield return Unexpiring(
-                    $"the last {subject} do not expire: {last}",
-                    $"Restore the cluster here. Or give up its keys: {expire} --including-last"
+                    $"the last {subject} do not expire: {keptNames}",
+                    $"Restore the cluster here. Or give up its keys: {expireCommand} --including-last"
                 );
             }
-            else if (NameFirst(expiringIds.Where(id => now > requests[id].Due.AddDays(1))) is { } late)
+            else if (NameFirst(expiringIds.Where(id => now > requests[id].Due.AddDays(1))) is { } overdueNames)
             {
                 yield return Unexpiring(
-                    $"{subject} are due, but not deleted yet: {late}",
+                    $"{subject} are due, but not deleted yet: {overdueNames}",
                     $"To see the cause, run {OwnCommand.In(layout, "logs")}. {ToExpire(new RegionFiles(layout).Read(region)!.Store)}"
                 );
             }
@@ -76,10 +76,10 @@ public static class UnexpiringBackups
             yield return Unexpiring($"backups are overdue, because {repository} does not let this machine delete them: {overdue}", ToExpire(repository));
         }
 
-        foreach (var (file, left) in new FormerRepositoryFiles(layout, region).WithOriginals.Where(former => former.Left.Cause is not null))
+        foreach (var (file, originals) in new FormerRepositoryFiles(layout, region).WithOriginals.Where(former => former.Left.Cause is not null))
         {
             yield return Unexpiring(
-                $"the former repository {left.Store.Store} still has backups that have expired: {left.Cause!.TrimEnd('.')}",
+                $"the former repository {originals.Store.Store} still has backups that have expired: {originals.Cause!.TrimEnd('.')}",
                 $"Make that repository available, or delete its backups yourself. If it is gone, delete {file}."
             );
         }
@@ -118,6 +118,7 @@ public static class UnexpiringBackups
 
     private static bool IsMeantToExpire(BackupEntry backup) => backup is { State: BackupState.Ready, NeverExpires: false, IsMissing: false, IsDeleted: false };
 
+    // Returns a text such as "a, b, c and 2 more", or null if there are no names.
     private static string? NameFirst(IEnumerable<string> names)
     {
         var all = names.ToArray();

@@ -126,7 +126,8 @@ public sealed class BackupTest(
 
     private async Task StartHsmAsync(CancellationToken cancel)
     {
-        await _hsm.StartAsync(_hsms.Where(hsm => FipsFiles.Of(layout, hsm) is not null).Select(layout.Hsm).FirstOrDefault(), cancel);
+        var fipsHsmFolder = _hsms.Where(hsm => FipsFiles.Of(layout, hsm) is not null).Select(layout.Hsm).FirstOrDefault();
+        await _hsm.StartAsync(fipsHsmFolder, cancel);
         await HsmCertification.RunAsync(_hsm.Socket, new CeremonyRoots(ceremony), _secrets.RootsPassphrase, time, cancel);
     }
 
@@ -159,7 +160,8 @@ public sealed class BackupTest(
         progress.Done($"the admins have accepted the copy at epoch {accepted.Epoch}, sequence {accepted.Sequence}");
     }
 
-    // An HSM opens every key when it verifies a backup. The HSM that made this one may be of a release that did not.
+    // Makes the temporary HSM write a backup, because it then decrypts every key. The HSM that wrote the tested backup
+    // may have run a release that did not do so.
     private async Task OpenKeysAsync(CancellationToken cancel)
     {
         try

@@ -27,7 +27,8 @@ internal static class ClusterKeyTrial
         var cause = "the user has no AES key that may encrypt, and no EC or RSA key that may sign";
         foreach (var (type, use, mechanism) in Uses)
         {
-            WireAttribute[] template = [new(Cka.KeyType, BitConverter.GetBytes(type)), new(use == Use.Sign ? Cka.Sign : Cka.Encrypt, new byte[] { 1 })];
+            var permission = use == Use.Sign ? Cka.Sign : Cka.Encrypt;
+            WireAttribute[] template = [new(Cka.KeyType, BitConverter.GetBytes(type)), new(permission, new byte[] { 1 })];
             foreach (var key in (await session.FindAsync(template, cancel)).Take(KeysPerType))
             {
                 try

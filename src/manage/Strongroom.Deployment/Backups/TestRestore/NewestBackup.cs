@@ -111,6 +111,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
         }
     }
 
+    // Returns the backup that a restore from the repository would try first, or null if there is none.
     private static async Task<BackupEntry?> FindStoredAsync(RegionRecord? repository, DeployedCluster cluster, CancellationToken cancel)
     {
         var listed = repository is null ? [] : await ListedBackup.ListAsync(repository, cancel);

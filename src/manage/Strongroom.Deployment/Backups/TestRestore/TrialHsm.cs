@@ -133,9 +133,10 @@ internal sealed class TrialHsm(Layout layout, TimeProvider time) : IAsyncDisposa
         }
     }
 
-    private async Task AwaitStartAsync(Task<string> log, CancellationToken cancel)
+    // Waits until the HSM asks for its passphrase. The task errorOutput completes only when the process has ended.
+    private async Task AwaitStartAsync(Task<string> errorOutput, CancellationToken cancel)
     {
-        for (var poll = new PollTimer(Within, time); !log.IsCompleted && !poll.IsOver; await poll.PauseAsync(cancel))
+        for (var poll = new PollTimer(Within, time); !errorOutput.IsCompleted && !poll.IsOver; await poll.PauseAsync(cancel))
         {
             try
             {
@@ -151,15 +152,15 @@ internal sealed class TrialHsm(Layout layout, TimeProvider time) : IAsyncDisposa
             }
         }
 
-        throw NotStarted(log.IsCompleted ? await log : "it does not answer.");
+        throw NotStarted(errorOutput.IsCompleted ? await errorOutput : "it does not answer.");
     }
 
-    // This also ends a command of the HSM's program that still waits for the backup's passphrase.
+    // Ends all processes that use the folder, such as one that still waits for a passphrase, and then deletes it.
     private static async Task RemoveAsync(TrialHsmFolder folder, TimeProvider time)
     {
-        while (ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--state", folder.State]) is { } found)
+        while (ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--state", folder.State]) is { } running)
         {
-            using var process = found;
+            using var process = running;
             process.End();
             await process.WaitAsync(time, CancellationToken.None);
         }

@@ -8,9 +8,7 @@ using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 
-/// <summary>
-/// A file that is stored together with a backup in a region's repository. With it, every deployment that shares the repository can list and open the backup.
-/// </summary>
+/// <summary>The file beside a stored backup that lets any deployment list and open that backup.</summary>
 /// <param name="Backup">The backup's record in the deployment that made it.</param>
 /// <param name="RootKey">The root key that opens the backup, encrypted under the region's key with AES-256-GCM: nonce, ciphertext, tag. Null if a passphrase
 /// opens the backup.</param>
@@ -92,8 +90,8 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
                 throw new DamagedManifestException("its card was changed", error);
             }
 
-            var named = RegionKeyId is { } id ? $", {id}," : "";
-            throw new DamagedManifestException($"it was made with another region key{named} than {IdOf(regionKey)}", error);
+            var otherKeyId = RegionKeyId is { } id ? $", {id}," : "";
+            throw new DamagedManifestException($"it was made with another region key{otherKeyId} than {IdOf(regionKey)}", error);
         }
     }
 

@@ -28,6 +28,7 @@ internal static class BackupRepositories
         }
     }
 
+    // Opens record, which is either root or a folder below it. All folders of one repository share the gate of root.
     private static TimedRepository Open(RegionRecord root, RegionRecord record, bool hasManyFiles)
     {
         if (record.Bucket is not null)

@@ -42,7 +42,8 @@ public static class DeletionNotices
             return;
         }
 
-        // `strongroom backup prune` has deleted it. An empty listing may only be an empty mount point.
+        // If none of its files is left, `strongroom backup prune` has deleted the backup. An empty listing does not
+        // prove that, because it may come from an empty mount point.
         bool IsOfBackup(string file) => file.StartsWith(snapshot.Backup + ".", StringComparison.Ordinal);
         if (snapshot.IsAnnounced && files.Count > 0 && !files.Keys.Any(IsOfBackup))
         {
@@ -55,12 +56,12 @@ public static class DeletionNotices
                 await (isPending ? repository.AnnounceAsync(name, cancel) : repository.WithdrawAsync(name, cancel));
             }
 
-            var end = now + Period;
+            var endOfPeriod = now + Period;
             records.ChangeBackup(snapshot.Backup, entry =>
                 entry with
                 {
                     IsAnnounced = isPending,
-                    Deletion = end - entry.Deletion > MaxDelay ? end : entry.Deletion,
+                    Deletion = endOfPeriod - entry.Deletion > MaxDelay ? endOfPeriod : entry.Deletion,
                 }
             );
         }

@@ -4,10 +4,8 @@ using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 
-/// <summary>
-/// The repositories that a region had before its present one. A change of the repository copies this machine's backups,
-/// and deletes nothing. Each original is deleted when its backup expires.
-/// </summary>
+/// <summary>The repositories that a region had before its present one.</summary>
+/// <remarks>A change of the repository copies this machine's backups. Each original stays until it expires.</remarks>
 internal sealed class FormerRepositories(Layout layout, string region)
 {
     // A repository that is switched off would hold up each round.
@@ -85,7 +83,7 @@ internal sealed class FormerRepositories(Layout layout, string region)
             }
 
             DateTimeOffset? failed = cause is null ? null : now;
-            FormerRepositoryFiles.Write(file, new(originals.Store, [.. remaining], failed, cause));
+            FormerRepositoryFiles.Write(file, new FormerRepositoryFiles.Originals(originals.Store, [.. remaining], failed, cause));
         }
     }
 
@@ -113,7 +111,8 @@ internal sealed class FormerRepositories(Layout layout, string region)
 
         foreach (var backup in ownBackups.Where(backup => !backup.IsDeleted))
         {
-            // An earlier run may have made the copy. Two names can also lead to one place.
+            // Skip a backup that is already whole in the target. An earlier run may have copied it, or both
+            // repositories may be the same place.
             if (!RegionUpload.IsListed(arrived, backup) || await ReadBack.FindDamageAsync(target, backup, _regions.ReadKey(region), cancel) is not null)
             {
                 await CopyAsync(source, target, backup, cancel);
@@ -123,26 +122,26 @@ internal sealed class FormerRepositories(Layout layout, string region)
         return [.. ownBackups.Select(backup => backup.Backup)];
     }
 
-    // A damaged original is left out, so that it does not hold up the others. The servers then report its backup as missing.
-    private async Task CopyAsync(IBackupRepository from, IBackupRepository to, BackupEntry backup, CancellationToken cancel)
+    // Copies one backup. A damaged one is skipped, so that it does not block the others, and is later reported missing.
+    private async Task CopyAsync(IBackupRepository source, IBackupRepository target, BackupEntry backup, CancellationToken cancel)
     {
-        var copy = _files.DownloadOf(backup);
+        var downloaded = _files.DownloadOf(backup);
         try
         {
-            var hash = await from.DownloadAsync(backup.Backup + RegionUpload.Ending, version: null, copy, cancel);
+            var hash = await source.DownloadAsync(backup.Backup + RegionUpload.Ending, version: null, downloaded, cancel);
             if (backup.MatchesHash(hash))
             {
                 if (backup.IsAnnounced)
                 {
-                    await to.AnnounceAsync(backup.Backup + Notices.Deleting, cancel);
+                    await target.AnnounceAsync(backup.Backup + Notices.Deleting, cancel);
                 }
 
-                await RegionUpload.PutAsync(layout, to, _regions.ReadKey(region), backup, copy, cancel);
+                await RegionUpload.PutAsync(layout, target, _regions.ReadKey(region), backup, downloaded, cancel);
             }
         }
         finally
         {
-            BackupFile.Delete(copy);
+            BackupFile.Delete(downloaded);
         }
     }
 }

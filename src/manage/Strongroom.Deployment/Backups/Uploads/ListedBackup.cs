@@ -115,7 +115,7 @@ public sealed class ListedBackup
     /// <summary>Whether a whole backup has the KMS. A restore then skips the backups that lack it.</summary>
     internal static bool OfferKms(ListedBackup[] candidates) => candidates.Any(backup => backup is { Fault: null, Entry.HasKms: true });
 
-    // In a bucket with versions, a thief can add versions but not remove them. So the oldest manifest and the oldest file are tried first.
+    // Describes a backup by its oldest valid manifest, because an attacker can add versions but can't remove them.
     private static async Task<ListedBackup> ReadAsync(IBackupRepository repository, string id, ILookup<string, StoredFile> versions, CancellationToken cancel)
     {
         var files = versions[id + RegionUpload.Ending].ToArray();
@@ -125,9 +125,9 @@ public sealed class ListedBackup
             try
             {
                 var manifest = BackupManifest.Parse(await repository.ReadSmallAsync(version.Name, version.Version, cancel), id);
-                var fitting = Array.FindAll(files, file => manifest.Backup.Bytes == 0 || file.Bytes == manifest.Backup.Bytes);
+                var filesOfRightSize = Array.FindAll(files, file => manifest.Backup.Bytes == 0 || file.Bytes == manifest.Backup.Bytes);
                 var whyNoneFits = files is [] ? "its file is missing" : "its size has changed";
-                return new(id, manifest, fitting, fitting is [] ? whyNoneFits : null)
+                return new(id, manifest, filesOfRightSize, filesOfRightSize is [] ? whyNoneFits : null)
                 {
                     IsDeletionScheduled = versions[id + Notices.Deleting].Any(notice => notice is { Version: null, Bytes: 0 }),
                 };

@@ -85,7 +85,7 @@ public sealed class LostBackups(Layout layout, string named)
     public async Task CancelAsync(string cluster, CancellationToken cancel)
     {
         var settings = RequireRepository();
-        string[] backups = [.. Find(ApiFile.ReadFrom(layout), cluster).SelectMany(made => made.Backups).Select(backup => backup.Backup)];
+        string[] backups = [.. Find(ApiFile.ReadFrom(layout), cluster).SelectMany(machine => machine.Backups).Select(backup => backup.Backup)];
 
         // This deployment's requests end even if the repository is unreachable. Otherwise they could be due when it returns.
         Array.ForEach(backups, DeleteRequest);
@@ -93,7 +93,8 @@ public sealed class LostBackups(Layout layout, string named)
         var files = await repository.ListByNameAsync(cancel);
 
         // A deletion that the repository has refused has also left a .deleting notice.
-        foreach (var notice in backups.SelectMany(backup => (string[])[backup + ExpiryRequest.Ending, backup + Notices.Deleting]).Where(files.HasNotice))
+        var notices = backups.SelectMany(backup => new[] { backup + ExpiryRequest.Ending, backup + Notices.Deleting });
+        foreach (var notice in notices.Where(files.HasNotice))
         {
             await repository.WithdrawAsync(notice, cancel);
         }
@@ -117,8 +118,8 @@ public sealed class LostBackups(Layout layout, string named)
         var deleted = new List<string>();
         foreach (var (id, request) in requests)
         {
-            var isKnown = foreignById.TryGetValue(id, out var found);
-            var (machine, backup) = found;
+            var (machine, backup) = foreignById.GetValueOrDefault(id);
+            var isKnown = foreignById.ContainsKey(id);
 
             // The other deployment still runs if it has removed the notice or, in earlier releases, made a new backup.
             if (!files.HasNotice(id + ExpiryRequest.Ending) || (isKnown && !machine.IsSilent(request.Asked)))
@@ -142,7 +143,8 @@ public sealed class LostBackups(Layout layout, string named)
         return deleted;
     }
 
-    // If the repository refuses, its notice lets `strongroom backup prune` delete the backup. The request stays, so that `strongroom doctor` names it.
+    // Returns false if the repository refuses. A notice then lets `strongroom backup prune` delete the backup, and the
+    // request stays, so that `strongroom doctor` reports it.
     private async Task<bool> TryDeleteAsync(IBackupRepository repository, string id, CancellationToken cancel)
     {
         try
@@ -161,12 +163,12 @@ public sealed class LostBackups(Layout layout, string named)
     /// <summary>Removes the notices of this deployment's own backups, so that no other deployment deletes them.</summary>
     internal static async Task ObjectAsync(
         IBackupRepository repository,
-        IReadOnlyDictionary<string, StoredFile> names,
-        IEnumerable<BackupEntry> known,
+        IReadOnlyDictionary<string, StoredFile> files,
+        IEnumerable<BackupEntry> backups,
         CancellationToken cancel
     )
     {
-        foreach (var notice in known.Where(backup => !backup.IsForeign).Select(backup => backup.Backup + ExpiryRequest.Ending).Where(names.HasNotice))
+        foreach (var notice in backups.Where(backup => !backup.IsForeign).Select(backup => backup.Backup + ExpiryRequest.Ending).Where(files.HasNotice))
         {
             await repository.WithdrawAsync(notice, cancel);
         }
@@ -181,7 +183,7 @@ public sealed class LostBackups(Layout layout, string named)
     }
 
     /// <summary>Why a backup stays despite a request; null if it does not.</summary>
-    internal string? WhyKept(ForeignBackups made, BackupEntry backup, ExpiryRequest request, ApiRecord record)
+    internal string? WhyKept(ForeignBackups machine, BackupEntry backup, ExpiryRequest request, ApiRecord record)
     {
         if (backup.NeverExpires)
         {
@@ -193,7 +195,7 @@ public sealed class LostBackups(Layout layout, string named)
             return "a cluster of this deployment needs it";
         }
 
-        if (!request.IncludesLast && made.IsLastWayBack(backup, record, _regions))
+        if (!request.IncludesLast && machine.IsLastWayBack(backup, record, _regions))
         {
             return "this deployment has stored no newer backup with the same parts";
         }
@@ -214,20 +216,15 @@ public sealed class LostBackups(Layout layout, string named)
 
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
-    private RegionRecord RequireRepository()
-    {
-        if (!_regions.Stored.Contains(_region))
-        {
-            throw new RefusalException($"{_region} has no backup repository.", OwnCommand.In(layout, "backup repository list"));
-        }
-
-        return _regions.Read(_region)!;
-    }
+    private RegionRecord RequireRepository() =>
+        _regions.Stored.Contains(_region)
+            ? _regions.Read(_region)!
+            : throw new RefusalException($"{_region} has no backup repository.", OwnCommand.In(layout, "backup repository list"));
 
     private ForeignBackups[] Find(ApiRecord record, string cluster)
     {
-        var found = ForeignBackups.In(record, _region).Where(made => made.Newest.Content == cluster).ToArray();
-        if (found is [])
+        var machines = ForeignBackups.In(record, _region).Where(machine => machine.Newest.Content == cluster).ToArray();
+        if (machines is [])
         {
             throw new RefusalException(
                 $"This deployment knows no backup of {cluster} that another deployment has put into the repository of {_region}. Its servers read the repository every minute.",
@@ -235,7 +232,7 @@ public sealed class LostBackups(Layout layout, string named)
             );
         }
 
-        return found;
+        return machines;
     }
 
     private async Task AnnounceAsync(RegionRecord settings, List<ExpiryRequest> requests, CancellationToken cancel)

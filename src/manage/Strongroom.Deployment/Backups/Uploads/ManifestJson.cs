@@ -2,7 +2,6 @@ using System.Text.Json.Serialization;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 
-/// <summary>Reads and writes the manifests of stored backups.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,

@@ -25,7 +25,8 @@ public static class MoveNotice
                 foreach (var cluster in listed.Where(backup => backup.Entry is not null).GroupBy(backup => backup.Entry!.Content))
                 {
                     var notice = files.GetValueOrDefault(cluster.Key + Ending);
-                    if (notice is { Bytes: > 0 } && !cluster.Any(backup => backup.Arrived - notice.Written > OutdatedAfter))
+                    bool IsOutdated(StoredFile file) => cluster.Any(backup => backup.Arrived - file.Written > OutdatedAfter);
+                    if (notice is { Bytes: > 0 } && !IsOutdated(notice))
                     {
                         var place = Encoding.UTF8.GetString(await repository.ReadSmallAsync(notice.Name, version: null, cancel)).Trim();
                         progress.Warning(

@@ -23,7 +23,7 @@ internal static class ReadBack
         try
         {
             var manifest = BackupManifest.Parse(text, backup.Backup);
-            manifest.CheckRootKey(regionKey); // throws if the key does not fit
+            manifest.CheckRootKey(regionKey); // Throws if the key does not fit.
             var isSamePosition = BackupPosition.Order(manifest.Backup.Position) == BackupPosition.Order(backup.Position);
             return isSamePosition && manifest.Backup.MatchesHash(hash) ? null : "its card describes other content";
         }

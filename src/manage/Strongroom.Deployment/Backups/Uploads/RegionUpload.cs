@@ -6,10 +6,8 @@ using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 
-/// <summary>
-/// Writes and deletes a backup in a repository. A backup's manifest is written last and deleted first, so a backup
-/// without a manifest is from an interrupted step.
-/// </summary>
+/// <summary>Writes and deletes a backup in a repository.</summary>
+/// <remarks>The manifest is written last and deleted first, so a backup without one is from an interrupted step.</remarks>
 internal static class RegionUpload
 {
     public const string Ending = ".backup";
@@ -28,12 +26,12 @@ internal static class RegionUpload
         var bytes = content.Length;
         var sha256 = await repository.UploadAsync(backup.Backup + Ending, content, cancel);
         var stored = backup with { Bytes = bytes, Sha256 = sha256 };
-        var root = BackupFile.ReadOrNull(file)?.RootOfTrust;
-        var rootKey = root is null or RootsOfTrust.InFile ? await new RootKeyCopies(layout).ReadAsync(backup.Hsm!, cancel) : null;
+        var rootOfTrust = BackupFile.ReadOrNull(file)?.RootOfTrust;
+        var rootKey = rootOfTrust is null or RootsOfTrust.InFile ? await new RootKeyCopies(layout).ReadAsync(backup.Hsm!, cancel) : null;
         using var clearedKey = new ClearedBytes(rootKey);
         var manifest = BackupManifest.Of(stored, rootKey, regionKey) with
         {
-            RootOfTrust = root,
+            RootOfTrust = rootOfTrust,
             Shares = BackupShares.Read(file),
             IdentityCa = IdentityCaId.OfHsm(layout, backup.Hsm),
         };
@@ -43,7 +41,7 @@ internal static class RegionUpload
         }
         catch (OverwriteRefusedException)
         {
-            // The manifest of an interrupted attempt has another nonce, but is as good.
+            // An interrupted attempt has left a manifest. It has another nonce, so compare its fields instead.
             var earlier = await BackupManifest.ReadAsync(repository, backup.Backup, cancel);
             var isSame = earlier.Backup.Sha256 == stored.Sha256 && earlier.RegionKeyId == manifest.RegionKeyId;
             if (!isSame || (rootKey is not null && !earlier.CheckRootKey(regionKey)))

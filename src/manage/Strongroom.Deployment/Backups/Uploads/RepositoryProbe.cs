@@ -45,8 +45,8 @@ internal static class RepositoryProbe
     // because earlier releases let people change the key. It matters only for backups whose root of trust is a file.
     private static async Task<string?> FindMisfitAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)
     {
-        string? misfit = null;
-        IOException? unread = null;
+        string? idWithOtherKey = null;
+        IOException? readFailure = null;
         var files = await repository.ListAsync(withVersions: false, cancel);
         foreach (var id in RegionUpload.IdsIn(files.OrderByDescending(file => file.Written), BackupManifest.Ending))
         {
@@ -61,16 +61,16 @@ internal static class RepositoryProbe
             }
             catch (DamagedManifestException)
             {
-                misfit ??= manifest is null ? null : id; // Only a manifest that was parsed shows a wrong key.
+                idWithOtherKey ??= manifest is null ? null : id; // Only a manifest that was parsed shows a wrong key.
             }
             catch (IOException failed)
             {
-                unread = failed;
+                readFailure = failed;
             }
         }
 
-        // The key may fit the manifest that could not be read.
-        return unread is null ? misfit : throw unread;
+        // After a read failure, the answer is unknown: the key may fit the manifest that could not be read.
+        return readFailure is null ? idWithOtherKey : throw readFailure;
     }
 
     private static async Task WriteAndReadProbeAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)

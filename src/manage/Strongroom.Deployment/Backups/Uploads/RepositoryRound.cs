@@ -51,12 +51,13 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
             cancel
         );
         var withdrawn = stored.Where(backup => backup is { IsForeign: true, IsDeleted: false } && !IsOffered(files, backup.Backup));
-        return new(found, [.. withdrawn.Select(backup => backup.Backup)], copyFailure ?? unreadable);
+        return new RegionSnapshot(found, Gone: [.. withdrawn.Select(backup => backup.Backup)], copyFailure ?? unreadable);
     }
 
     private static bool IsOffered(Dictionary<string, StoredFile> files, string id) =>
         files.ContainsKey(id + BackupManifest.Ending) && !files.HasNotice(id + Notices.Replaced);
 
+    // Updates IsMissing and the damage "wrong size" from a listing. If the size is right again, a new check is due.
     private static BackupEntry CompareWithFiles(BackupEntry entry, Dictionary<string, StoredFile> files)
     {
         var hasWrongSize = entry.Bytes > 0 && files.GetValueOrDefault(entry.Backup + RegionUpload.Ending) is { } file && file.Bytes != entry.Bytes;
@@ -72,7 +73,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
 
     // Changes several backups with a single write of the API's file.
     private void ChangeEach(IEnumerable<BackupEntry> backups, Func<BackupEntry, BackupEntry> change) =>
-        records.Change(record => backups.Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, change)));
+        records.Change(record => backups.Aggregate(record, (changed, backup) => changed.WithBackup(backup.Backup, change)));
 
     private async Task UploadAsync(RegionRecord settings, BackupEntry backup, CancellationToken cancel)
     {
@@ -96,7 +97,7 @@ internal sealed class RepositoryRound(Layout layout, ApiFile records, string nam
         }
     }
 
-    // Returns why some were not copied. That must not hold up the rest of the round, and the status reports it.
+    // Returns why backups were not copied, or null. It does not throw, so that the rest of the round still runs.
     private async Task<string?> CopyFromFormerRepositoriesAsync(RegionRecord settings, CancellationToken cancel)
     {
         try

@@ -19,11 +19,10 @@ public static class NewAdmins
     )
     {
         var reply = await files.UseKeyAsync(password, askPassphrase, key =>
-            client.CallAsync<PrepareAdminRequest, PrepareAdminReply>(
-                new(files.Name, password, key.PublicKey, key.Sign(OperationTexts.DigestOfNewAdmin(cluster, files.Name))),
-                cancel
-            )
-        );
+        {
+            var signature = key.Sign(OperationTexts.DigestOfNewAdmin(cluster, files.Name));
+            return client.CallAsync<PrepareAdminRequest, PrepareAdminReply>(new(files.Name, password, key.PublicKey, signature), cancel);
+        });
         files.Write(reply.Encrypted.Span);
         return OperationTexts.FingerprintOfNewAdmin(reply.Encrypted.Span);
     }

@@ -98,12 +98,12 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
     {
         // The question has each HSM's certificate, and optionally the cluster's as the last.
         var asked = PackedCertificates.Unpack(question, Hsms.Length + (WithCluster ? 1 : 0));
-        using var last = X509Certificate2.CreateFromPem(asked[^1]);
+        using var lastAsked = X509Certificate2.CreateFromPem(asked[^1]);
 
         // The answer has both roots, a pair for each HSM, and optionally the cluster's certificate and its CA.
-        var all = PackedCertificates.Unpack(answer, 2 + (2 * Hsms.Length) + (WithCluster ? 2 : 0));
+        var issued = PackedCertificates.Unpack(answer, 2 + (2 * Hsms.Length) + (WithCluster ? 2 : 0));
         var identities = new JsonObject();
-        foreach (var (hsm, pair) in Hsms.Zip(all[2..].Chunk(2)))
+        foreach (var (hsm, pair) in Hsms.Zip(issued[2..].Chunk(2)))
         {
             identities.Add(hsm, new JsonArray(pair[0], pair[1]));
         }
@@ -112,18 +112,18 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
         {
             ["hsms"] = new JsonArray([.. Hsms.Select(hsm => JsonValue.Create(hsm))]),
             ["with_cluster"] = WithCluster,
-            ["owner_root"] = all[0],
-            ["manufacturer_root"] = all[1],
+            ["owner_root"] = issued[0],
+            ["manufacturer_root"] = issued[1],
             ["identities"] = identities,
-            ["cluster"] = WithCluster ? all[^2] : null,
-            ["customer_ca"] = WithCluster ? all[^1] : null,
-            ["replaces"] = WithCluster ? last.GetCertHashString(HashAlgorithmName.SHA256) : null,
+            ["cluster"] = WithCluster ? issued[^2] : null,
+            ["customer_ca"] = WithCluster ? issued[^1] : null,
+            ["replaces"] = WithCluster ? lastAsked.GetCertHashString(HashAlgorithmName.SHA256) : null,
         };
     }
 
     /// <summary>Whether a job with these arguments renews these HSMs, and the same kinds of certificates.</summary>
     internal bool IsFor(JsonNode arguments) =>
-        (bool?)arguments["with_cluster"] == WithCluster && !Hsms.Except(arguments["hsms"]!.AsArray().Select(hsm => (string)hsm!), StringComparer.Ordinal).Any();
+        (bool?)arguments["with_cluster"] == WithCluster && Hsms.ToHashSet().IsSubsetOf(arguments["hsms"]!.AsArray().Select(hsm => (string)hsm!));
 
     private static string Pack(IEnumerable<string> certificates, int maxLength)
     {

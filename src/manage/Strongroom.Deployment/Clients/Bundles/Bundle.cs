@@ -120,6 +120,7 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
         };
     }
 
+    // A record compares arrays by reference, so Hsms is compared separately.
     public bool IsSame(Bundle other) => Hsms.SequenceEqual(other.Hsms) && this == other with { Hsms = Hsms };
 
     // The default implementation would print the credentials.
@@ -139,52 +140,22 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
         return all;
     }
 
-    internal string? FindInvalidMember()
-    {
-        if (Format != CurrentFormat)
+    internal string? FindInvalidMember() =>
+        this switch
         {
-            return "format";
-        }
+            { Format: not CurrentFormat } => "format",
+            _ when !ResourceName.IsOf(Cluster, "cluster-") => "cluster",
+            _ when !IsKey(ClusterKey) => "cluster_key",
+            _ when NextClusterKey is not null && !IsKey(NextClusterKey) => "next_cluster_key",
+            _ when Parse(ClusterCa).Count == 0 => "cluster_ca",
+            _ when Hsms.Length is 0 or > ClusterLimits.MaxHsms || !Hsms.All(IsAddress) => "hsms (a list of IP:PORT)",
+            _ when Pin is not null && !Pin.Contains(':', StringComparison.Ordinal) => "pin",
+            _ when !HasValidEndpoint() => "endpoint, endpoint_ca or region",
+            _ when (AccessKeyId is null) != (SecretAccessKey is null) => "access_key_id or secret_access_key",
+            _ => null,
+        };
 
-        if (!ResourceName.IsOf(Cluster, "cluster-"))
-        {
-            return "cluster";
-        }
-
-        if (!IsKey(ClusterKey))
-        {
-            return "cluster_key";
-        }
-
-        if (NextClusterKey is not null && !IsKey(NextClusterKey))
-        {
-            return "next_cluster_key";
-        }
-
-        if (Parse(ClusterCa).Count == 0)
-        {
-            return "cluster_ca";
-        }
-
-        static bool IsAddress(string? hsm) => IPEndPoint.TryParse(hsm ?? "", out var place) && place.Port > 0;
-        if (Hsms.Length is 0 or > ClusterLimits.MaxHsms || !Hsms.All(IsAddress))
-        {
-            return "hsms (a list of IP:PORT)";
-        }
-
-        if (Pin is not null && !Pin.Contains(':', StringComparison.Ordinal))
-        {
-            return "pin";
-        }
-
-        if (!HasValidEndpoint())
-        {
-            return "endpoint, endpoint_ca or region";
-        }
-
-        var isHalfKey = (AccessKeyId is null) != (SecretAccessKey is null);
-        return isHalfKey ? "access_key_id or secret_access_key" : null;
-    }
+    private static bool IsAddress(string? hsm) => IPEndPoint.TryParse(hsm ?? "", out var endPoint) && endPoint.Port > 0;
 
     private static bool IsKey(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigit);
 

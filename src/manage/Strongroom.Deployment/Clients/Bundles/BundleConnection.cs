@@ -16,7 +16,7 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
     /// <summary>Connects without a login, and returns the bundle with the cluster's present keys, CA and HSMs.</summary>
     public async Task<Bundle> UseAsync(Bundle bundle, Func<HsmClient, Task> use, CancellationToken cancel)
     {
-        // One key must vouch for the whole answer. So first find out which of the two the cluster has.
+        // The answer must come over a connection that trusts only one key. So first ask which of the two is in use.
         if (bundle.NextClusterKey is { } next)
         {
             await using var either = Connect(bundle, ClusterTrust.FromKeys(bundle.ClusterKey, next));
@@ -45,6 +45,7 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
+            // HSMs of earlier releases can only list the HSMs, so the bundle's keys and CA stay.
             var list = await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel);
             return new(bundle.ClusterKey, bundle.NextClusterKey ?? "", bundle.ClusterCa, list.Hsms);
         }
@@ -52,10 +53,10 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
 
     internal Bundle Apply(Bundle bundle, GetClusterTrustReply answer)
     {
-        var places = Array.ConvertAll(answer.Hsms, hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port));
+        var endPoints = Array.ConvertAll(answer.Hsms, hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port));
 
         // Other machines don't reach an HSM on a loopback address.
-        var reachable = Array.FindAll(places, place => !IPAddress.IsLoopback(place.Address));
+        var reachable = Array.FindAll(endPoints, endPoint => !IPAddress.IsLoopback(endPoint.Address));
         var updated = bundle with
         {
             ClusterKey = answer.Key,
@@ -63,12 +64,12 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
 
             // An operator may have added the next CA for libraries before 0.10.0.
             ClusterCa = bundle.ClusterCa.StartsWith(answer.TrustAnchor.Trim(), StringComparison.Ordinal) ? bundle.ClusterCa : answer.TrustAnchor,
-            Hsms = [.. (reachable is [] ? places : reachable).Select(place => place.ToString())],
+            Hsms = [.. (reachable is [] ? endPoints : reachable).Select(endPoint => endPoint.ToString())],
         };
 
         // A restored copy has the identity of its original, but none of its HSMs. Its clients must not call the
         // original's endpoint, so they get the same URL with the copy's address.
-        if (Only is null || bundle.Endpoint is null || bundle.Hsms.Select(IPEndPoint.Parse).Intersect(places).Any())
+        if (Only is null || bundle.Endpoint is null || bundle.Hsms.Select(IPEndPoint.Parse).Intersect(endPoints).Any())
         {
             return updated;
         }
@@ -120,17 +121,17 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
         {
             throw new RefusalException($"{refused.Message}.", "Name a valid certificate with --client-cert and --client-key.", refused);
         }
-        catch (HsmUnreachableException silent)
+        catch (HsmUnreachableException unreachable)
         {
             throw new RefusalException(
-                $"No HSM of {bundle.Cluster} serves at {string.Join(", ", AddressesOf(bundle).Select(hsm => hsm.ToString()))}: {silent.Message}",
+                $"No HSM of {bundle.Cluster} serves at {string.Join(", ", AddressesOf(bundle).Select(hsm => hsm.ToString()))}: {unreachable.Message}",
                 $"Name a machine of the cluster that works with --address. {Bundle.Renewal}",
-                silent
+                unreachable
             );
         }
-        catch (HsmNotTrustedException other)
+        catch (HsmNotTrustedException untrusted)
         {
-            throw new RefusalException($"{other.Message}.", Bundle.Renewal, other);
+            throw new RefusalException($"{untrusted.Message}.", Bundle.Renewal, untrusted);
         }
     }
 }

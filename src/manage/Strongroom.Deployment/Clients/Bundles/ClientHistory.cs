@@ -30,20 +30,21 @@ internal static class ClientHistory
     {
         return present with
         {
-            FormerClusterKeys = Former(installed?.FormerClusterKeys, bundle => bundle.ClusterKey),
-            FormerEndpoints = Former(installed?.FormerEndpoints, bundle => bundle.Endpoint),
-            FormerEndpointCas = Former(installed?.FormerEndpointCas, bundle => bundle.EndpointCa),
+            FormerClusterKeys = ListFormer(installed?.FormerClusterKeys, bundle => bundle.ClusterKey),
+            FormerEndpoints = ListFormer(installed?.FormerEndpoints, bundle => bundle.Endpoint),
+            FormerEndpointCas = ListFormer(installed?.FormerEndpointCas, bundle => bundle.EndpointCa),
             FormerHsms = mayBeDrill ? null : [.. given.Hsms.Union(FollowedHsms(given, installed)).Except(present.Hsms)],
         };
 
-        string[] Former(IReadOnlyList<string>? earlier, Func<Bundle, string?> value)
+        string[] ListFormer(IReadOnlyList<string>? earlier, Func<Bundle, string?> valueOf)
         {
-            string?[] everUsed = [.. earlier ?? [], value(installed ?? given), value(given)];
-            return [.. everUsed.OfType<string>().Distinct().Where(used => used != value(present))];
+            string?[] everUsed = [.. earlier ?? [], valueOf(installed ?? given), valueOf(given)];
+            return [.. everUsed.OfType<string>().Distinct().Where(used => used != valueOf(present))];
         }
     }
 
-    // A copy of an earlier bundle must keep working, and must not bring back a key that may be stolen. A bundle with an unknown key is used as it is.
+    // Replaces a bundle's keys with those that the client has learned since, and adds the learned addresses. So an old
+    // bundle keeps working, and can't bring back a key that may be stolen. A bundle with an unknown key is unchanged.
     private static Bundle WithLearned(Bundle given, Bundle? installed, ClusterFacts? facts)
     {
         var trustedKeys = (installed?.FormerClusterKeys ?? []).Append(installed?.ClusterKey);

@@ -21,10 +21,10 @@ internal static class EndpointTrial
         var errors = SslPolicyErrors.None;
         using var handler = new Outgoing().CreateHandler();
         handler.SslOptions.CertificateChainPolicy = PrivateCa.Policy(bundle.EndpointCa ?? "", offline: true);
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, found) =>
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, policyErrors) =>
         {
-            errors = found; // The catch blocks choose their message by it.
-            return found == SslPolicyErrors.None;
+            errors = policyErrors; // The catch blocks choose their message by it.
+            return policyErrors == SslPolicyErrors.None;
         };
         using var http = new HttpClient(handler, disposeHandler: false) { Timeout = Within, MaxResponseContentBufferSize = 1 << 16 };
         try

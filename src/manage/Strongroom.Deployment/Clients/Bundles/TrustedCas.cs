@@ -18,11 +18,11 @@ internal static class TrustedCas
             return now;
         }
 
-        // An extended certificate of a stolen CA has the same key, so it is removed too.
-        var retired = Retired(before, now);
+        // Retired CAs are matched by key, because a stolen CA may also have a renewed certificate in the file.
+        var retiredKeys = Retired(before, now);
         var removed = former.Except(current);
         var added = isRepair ? current : current.Except(former);
-        var kept = inFile.Except(removed).Where(ca => !retired.Contains(ca.Key));
+        var kept = inFile.Except(removed).Where(ca => !retiredKeys.Contains(ca.Key));
         Authority[] merged = [.. added.Union(kept)];
         var mergedSet = merged.ToHashSet();
         if (mergedSet.SetEquals(inFile))

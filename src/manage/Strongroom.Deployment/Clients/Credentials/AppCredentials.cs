@@ -28,7 +28,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     private readonly EndpointFiles _endpoint = new(layout);
     private readonly ApplicationList _list = new(layout, cluster);
 
-    // The IAM user that the first attempt of a rotation has found. Later attempts follow a wait for admins.
+    // The IAM user that the first attempt of a rotation found. It may be replaced while the command waits for admins.
     private User? _rotated;
 
     public Task CreateAsync(string name, string file, CancellationToken cancel) => RunAsync(name, file, overlap: null, cancel);
@@ -53,14 +53,14 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         // The password and the access key can need different approvals, and each overlap begins with its own change.
         var records = _list.ReadRecords();
         var keys = _list.FindIamUser(name)?.Keys;
-        var estimate = time.GetUtcNow() + overlap;
+        var expectedEnd = time.GetUtcNow() + overlap;
         List<DateTimeOffset?> ends = [.. (keys ?? []).Select(key => ReplacedKeys.EndOf(records!, key.Id))];
         if (admin is not null && await FindFormerEndAsync(name, cancel) is { } seconds)
         {
             ends.Add(seconds == 0 ? time.GetUtcNow() : DateTimeOffset.FromUnixTimeSeconds((long)seconds));
         }
 
-        return (ends.Prepend(estimate).Min()!.Value, ends.Max() ?? estimate);
+        return (ends.Prepend(expectedEnd).Min()!.Value, ends.Max() ?? expectedEnd);
     }
 
     /// <summary>Whether a command has stopped after it sent a new password. Only FILE.new has that password.</summary>
@@ -104,7 +104,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             throw new RefusalException("The machines' clocks differ, so nothing was changed. Correct the wrong one:", OwnCommand.In(layout, "status"));
         }
 
-        var now = time.GetUtcNow() + clocks.Latest;
+        var now = time.GetUtcNow() + clocks.Latest; // Latest is an offset: the upper median of the machines' clocks.
         var key = UniqueId.AccessKey(now);
 
         // An IAM user that an admin has deleted stays deleted.
@@ -130,7 +130,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         {
             try
             {
-                // The password may have waited for its approvals.
+                // Read the time again, because the password may have waited for its approvals.
                 now = time.GetUtcNow() + clocks.Latest;
                 AddKey(name, key with { Id = id, Secret = bundle.SecretAccessKey! }, isNew, now + (overlap ?? TimeSpan.Zero));
             }
@@ -166,7 +166,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
 
     // Returns the credentials of an earlier run, and whether its password (or else its access key) is already set.
     // Withdrawn credentials are never used again, because they may have leaked.
-    private async Task<(Bundle? Begun, bool IsSet)> FindDraftAsync(string name, string file, bool hasCryptoUser, User? iamUser, CancellationToken cancel)
+    private async Task<(Bundle? Draft, bool IsSet)> FindDraftAsync(string name, string file, bool hasCryptoUser, User? iamUser, CancellationToken cancel)
     {
         var draft = BundleFiles.ReadDraft(file);
         var isSameKind = (draft?.Pin is null) == (admin is null);
@@ -212,7 +212,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         var password = Encoding.UTF8.GetBytes(bundle.Pin![(name.Length + 1)..]);
         if (overlap is not { TotalSeconds: var seconds })
         {
-            return approve(new(ApprovedOperation.CreateUser, name, Role.CryptoUser), () =>
+            return approve(new ApprovedChange(ApprovedOperation.CreateUser, name, Role.CryptoUser), () =>
                 SendAsync(() => client.CreateUserAsync(name, Role.CryptoUser, password, cancel))
             );
         }
@@ -221,8 +221,8 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             SendAsync(() => client.CallAsync<ReplacePasswordRequest, ReplacePasswordReply>(new(name, password, (ulong)seconds), cancel))
         );
 
-        // The next run tries a draft's password, and wrong passwords lock the application. So no draft exists while the command waits for admins.
-        // With a token file, only this function runs after that wait, so it repeats the checks.
+        // Writes the draft only after the wait for admins, because the next run tries a draft's password, and wrong
+        // passwords lock the application. With a token file, nothing else runs after the wait, so this checks again.
         async Task SendAsync(Func<Task> send)
         {
             RefuseOverlapDuringRevocation(name, overlap);
@@ -295,7 +295,8 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             }
 
             // Another command may have created or deleted the application meanwhile.
-            if (isNew != (user is null))
+            var exists = user is not null;
+            if (isNew == exists)
             {
                 throw isNew ? AlreadyExists(name) : _list.Missing(name);
             }

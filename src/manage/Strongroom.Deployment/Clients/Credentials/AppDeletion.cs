@@ -20,10 +20,8 @@ public sealed class AppDeletion(Layout layout, DeployedCluster cluster, IProgres
     /// <summary>The crypto-user who gets the application's keys and other objects in the HSMs. Null if the application must have none.</summary>
     public string? NewOwner { get; init; }
 
-    /// <summary>
-    /// Gets the KMS keys that would lose their only user, and the KMIP scopes and roles that may. It is called before anything is deleted, and throws an
-    /// exception to stop the deletion.
-    /// </summary>
+    /// <summary>Gets the KMS keys that would lose their only user, and the KMIP scopes and roles that may.</summary>
+    /// <remarks>It is called before anything is deleted, and throws to stop the deletion.</remarks>
     public required Action<UsableKey[], string[]> Confirm { get; init; }
 
     /// <param name="admin">Null if the application has no crypto-user.</param>
@@ -105,18 +103,20 @@ public sealed class AppDeletion(Layout layout, DeployedCluster cluster, IProgres
 
     private bool IsNewOwner(WireUser user) => user.Role == (ulong)Role.CryptoUser && user.Name.Equals(NewOwner, StringComparison.OrdinalIgnoreCase);
 
+    // Asks for a confirmation of the KMS keys, KMIP scopes and roles that may lose their only user.
     private async Task ConfirmOrphansAsync(User user, CancellationToken cancel)
     {
         var report = await _description.AskKmsAsync(new(user.Id) { ListsKeys = true, FindsOtherUsers = true }, cancel);
         var keys = Array.FindAll(report.Keys, key => key.HasOtherUsers != true);
         var roles = new EndpointFiles(layout).Identities.Read().Record.AllRoles().Where(role => role.TrustedIds?.ContainsValue(user.Id) == true);
-        string[] others = [.. report.Clients.Select(client => $"the KMIP scope {client.Scope}").Distinct(), .. roles.Select(role => $"the role {role.Name}")];
-        string[] names = [.. keys.Select(key => key.Arn), .. others];
+        var scopes = report.Clients.Select(client => $"the KMIP scope {client.Scope}").Distinct();
+        string[] scopesAndRoles = [.. scopes, .. roles.Select(role => $"the role {role.Name}")];
+        string[] names = [.. keys.Select(key => key.Arn), .. scopesAndRoles];
 
-        // Asks only if something would be orphaned that the user has not confirmed yet.
+        // A repeated check asks only if something new would be orphaned.
         if (!_confirmed.IsSupersetOf(names))
         {
-            Confirm(keys, others);
+            Confirm(keys, scopesAndRoles);
             _confirmed.UnionWith(names);
         }
     }
@@ -127,7 +127,7 @@ public sealed class AppDeletion(Layout layout, DeployedCluster cluster, IProgres
         var name = application.Name;
         if (NewOwner is null)
         {
-            await admin.Approve(new(ApprovedOperation.DeleteUser, name, Role.CryptoUser), async () =>
+            await admin.Approve(new ApprovedChange(ApprovedOperation.DeleteUser, name, Role.CryptoUser), async () =>
             {
                 await CheckAsync(application, admin, cancel);
                 await admin.Client.DeleteUserAsync(name, Role.CryptoUser, cancel);

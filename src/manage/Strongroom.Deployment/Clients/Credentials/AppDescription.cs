@@ -45,8 +45,8 @@ public sealed class AppDescription(Layout layout)
         var state = user.Locked ? "locked" : "active";
 
         // A login after the revocation shows that an admin has set another password.
-        var isUsedAgain = TimeOf(details.LastLogin) > revoked;
-        var isRevoked = revoked is not null && !isUsedAgain;
+        var hasLoggedInSince = TimeOf(details.LastLogin) > revoked;
+        var isRevoked = revoked is not null && !hasLoggedInSince;
         yield return new("password", user.Name) { LastUsed = TimeOf(details.LastLogin), State = isRevoked ? "revoked" : state };
         if (TimeOf(details.FormerPasswordEnds) is { } end)
         {
@@ -116,7 +116,7 @@ public sealed class AppDescription(Layout layout)
             return null;
         }
 
-        var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { User = new(user.Id) }, cancel);
+        var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { User = new UserRequest(user.Id) }, cancel);
         var working = OfIamUser(user, records).Concat(OfClients(report?.User?.Clients ?? [])).Where(credential => credential.State == "active");
         var names = Credential.Describe(working.DistinctBy(credential => (credential.Kind, credential.Name)));
         if (report?.User is null)
@@ -137,7 +137,7 @@ public sealed class AppDescription(Layout layout)
             return null;
         }
 
-        var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { User = new(user.Id) { ListsKeys = true } }, cancel);
+        var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { User = new UserRequest(user.Id) { ListsKeys = true } }, cancel);
         if (report?.User?.Keys is not [_, ..] keys)
         {
             return null;

@@ -41,7 +41,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
     /// <exception cref="RefusalException">A credential may still work.</exception>
     public async Task RunAsync(string name, Func<Task<AppAdmin>> login, CancellationToken cancel)
     {
-        // TryAsync adds each failure to _remainingRisks and continues, so that as much as possible is revoked.
+        // A failed step only adds to _remainingRisks, so that as much as possible is revoked.
         IReadOnlyList<WireUser> users = [];
         RecordSet? records = null;
         await TryAsync("Its password", async () => users = await _list.ListUsersAsync(cancel));
@@ -85,11 +85,11 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         }
     }
 
-    private async Task TryAsync(string credentials, Func<Task> part)
+    private async Task TryAsync(string credentials, Func<Task> step)
     {
         try
         {
-            await part();
+            await step();
         }
         catch (Exception failed) when (failed is RefusalException or IdentityException or HsmUnreachableException or HsmRefusedException or IOException)
         {
@@ -180,7 +180,8 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         }
     }
 
-    // Nobody learns the new password. A thief may have registered a key, which would outlast the password.
+    // Sets a random password that nobody learns. It also removes the user's approval key and second factor, because a
+    // thief may have registered them.
     private static Task ChangePasswordAsync(AppAdmin admin, WireUser user, CancellationToken cancel)
     {
         var target = OperationTexts.PasswordTarget(user.Name, user.Approves, user.MultiFactor);

@@ -73,6 +73,7 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
 
     public async Task<Application> RequireAsync(string name, CancellationToken cancel) => Find(await ListAsync(cancel), name) ?? throw Missing(name);
 
+    /// <summary>Returns the error for a name that is not an application. It says what the name is instead.</summary>
     public RefusalException Missing(string name)
     {
         if (IsReserved(name) || (HasKms && ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) is not null))
@@ -91,7 +92,7 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
         return new($"There is no application {Printable.Text(name)}. To list them, run:", OwnCommand.In(layout, "app list"));
     }
 
-    // A person is also an admin or an auditor of the cluster, or has a password for the console.
+    // A person lacks the applications' policy, and is also an admin or an auditor, or has a password for the console.
     private static bool IsPerson(User user, HashSet<string> clusterUsers, RecordSet records) =>
         user.Policies.All(policy => policy.Name != ApplicationPolicy.Name) && (clusterUsers.Contains(user.Name) || ConsoleAccess.HasPassword(records, user.Id));
 }

@@ -19,10 +19,12 @@ internal static class ApplicationPolicy
     }
 
     /// <summary>Replaces the policy that releases up to 0.10 wrote, which lacks the operations of ML-KEM keys. An edited policy stays.</summary>
-    public static IdentityRecord WithPresentPolicy(IdentityRecord record, User user) =>
-        user.Policies.Contains(new UserPolicy(Name, Policy(user.Name).Replace(KemActions, "", StringComparison.Ordinal)))
-            ? record.WithPolicy(user, new UserPolicy(Name, Policy(user.Name)))
-            : record;
+    public static IdentityRecord WithPresentPolicy(IdentityRecord record, User user)
+    {
+        var present = Policy(user.Name);
+        var former = new UserPolicy(Name, present.Replace(KemActions, "", StringComparison.Ordinal));
+        return user.Policies.Contains(former) ? record.WithPolicy(user, new UserPolicy(Name, present)) : record;
+    }
 
     // The application can't change aliases, so it can't extend its own access. Its name has no character that JSON or StringLike treats specially.
     private static string Policy(string name) =>

@@ -19,6 +19,7 @@ public static class ConsoleAccess
 
     public static bool HasPassword(RecordSet records, string userId) => records.All(Passwords).Any(password => password.UserId == userId);
 
+    /// <summary>Whether a session that began at this time was ended by a later revocation.</summary>
     public static bool IsRevoked(RecordSet records, string userId, DateTimeOffset began) =>
         long.TryParse(Setting.Read(records, Prefix + userId), CultureInfo.InvariantCulture, out var revokedAt)
         && began <= DateTimeOffset.FromUnixTimeSeconds(revokedAt);

@@ -77,7 +77,7 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
                 _files.Records.Change(all => Setting.Write(all, setting.Name, null));
             }
         }
-        catch (Exception away) when (away is IdentityException or RefusalException or IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is IdentityException or RefusalException or IOException or UnauthorizedAccessException)
         {
             // The status shows why the records can't be changed. The next round tries again.
         }
@@ -97,8 +97,8 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
         new CommandEvents(layout).Begin(logged).Dispose(); // Begin writes the event, and disposing completes it.
     }
 
-    private bool IsDue(Setting setting, TimeSpan offset) =>
+    private bool IsDue(Setting setting, TimeSpan clockOffset) =>
         setting.Name.StartsWith(Prefix, StringComparison.Ordinal)
         && long.TryParse(setting.Value, CultureInfo.InvariantCulture, out var end)
-        && end <= (time.GetUtcNow() + offset).ToUnixTimeSeconds();
+        && end <= (time.GetUtcNow() + clockOffset).ToUnixTimeSeconds();
 }

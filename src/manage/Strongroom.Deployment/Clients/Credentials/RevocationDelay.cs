@@ -17,8 +17,8 @@ internal static class RevocationDelay
     /// <exception cref="RefusalException">An HSM does not answer.</exception>
     public static async Task RequireAllHsmsAsync(HsmClient admin, CancellationToken cancel)
     {
-        var within = (await admin.ListSettingsAsync(cancel)).FirstOrDefault(setting => setting.Name == "revocation-within").Value;
-        if (within is null or "1s")
+        var maxDelay = (await admin.ListSettingsAsync(cancel)).FirstOrDefault(setting => setting.Name == "revocation-within").Value;
+        if (maxDelay is null or "1s")
         {
             return;
         }
@@ -29,12 +29,12 @@ internal static class RevocationDelay
             {
                 var address = (await Outgoing.ResolveAsync(hsm.Address, cancel))[0];
                 await using var client = admin.At(new IPEndPoint(address, (int)hsm.Port), AnswerWithin);
-                await client.ListUsersAsync(cancel);
+                await client.ListUsersAsync(cancel); // Any answer shows that this HSM has the change.
             }
             catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or SocketException)
             {
                 throw new RefusalException(
-                    $"the HSM at {hsm.Address} does not answer. If it is cut off but runs, it accepts the old credentials for up to {within} (revocation-within)",
+                    $"the HSM at {hsm.Address} does not answer. If it is cut off but runs, it accepts the old credentials for up to {maxDelay} (revocation-within)",
                     inner: failed
                 );
             }

@@ -3,10 +3,8 @@ using Strongroom.Aws.Records;
 
 namespace Strongroom.Deployment.Clients.Credentials;
 
-/// <summary>
-/// An application's last revocation or deletion. The setting <c>revoked-app-NAME</c> has its time in Unix seconds, a space, and its stage. It outlives the
-/// application, so that no file from before that time brings credentials back.
-/// </summary>
+/// <summary>An application's last revocation or deletion: <c>revoked-app-NAME</c> is "UNIX-SECONDS STAGE".</summary>
+/// <remarks>That setting outlives the application, so that no older file brings credentials back.</remarks>
 public sealed record RevocationMark(DateTimeOffset Time, string Stage)
 {
     /// <summary>The password may still work.</summary>

@@ -48,7 +48,8 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.ActionProhibited)
         {
-            // An admin can have only one token for a service, and an interrupted command leaves its own. No other login can use that one.
+            // An admin can have only one token for a service. One that an interrupted command has left is useless in
+            // any other login, so delete it.
             await client.DeleteQuorumTokensAsync(all: false, cancel);
             approvalData = await GenerateAsync(change, cancel);
         }
@@ -110,7 +111,7 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported && !change.Key.IsEmpty)
         {
-            // The tokens of release 0.9.0 name no key. Their approvers see that.
+            // Release 0.9.0 can't put a key into a token, so retry without it. Approvers then see "ANY key".
             return await GenerateAsync(change with { Key = default }, cancel);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)

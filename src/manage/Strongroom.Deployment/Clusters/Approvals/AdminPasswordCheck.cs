@@ -5,15 +5,13 @@ using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters.Approvals;
 
-/// <summary>
-/// Refuses wrong passwords before a procedure changes anything. The HSM checks them again when it acts. So if it can't check them now, the procedure
-/// continues after a note.
-/// </summary>
+/// <summary>Refuses wrong passwords before a procedure changes anything.</summary>
+/// <remarks>If the HSM can't check them now, the procedure continues after a note. The HSM checks them later.</remarks>
 public sealed class AdminPasswordCheck(Layout layout, IProgress<ProgressReport> progress)
 {
     private readonly ClusterControl _clusters = new(layout);
 
-    /// <summary>Checks the passwords at a serving HSM. Too few admins pass: a request can supply the rest.</summary>
+    /// <summary>Checks the passwords at a serving HSM. Fewer admins than the quorum are fine: a request can follow.</summary>
     public async Task BeforeChangeAsync(DeployedCluster cluster, WireAdminWord[] credentials, CancellationToken cancel)
     {
         var named = Array.FindAll(credentials, credential => credential.User is not "");

@@ -15,7 +15,7 @@ public static class ApprovalText
     {
         if (operationText.Split(' ', 5) is not ["as", var admin, var name, var role, var target])
         {
-            // Machines with an earlier release compare the approved text, so it must not change.
+            // Add the warning only for display. Earlier releases compare the approved text, so that must not change.
             var isForAll = operationText.Contains("callers []", StringComparison.Ordinal);
             return Printable.Text(operationText) + (isForAll ? ". An empty list of callers means ALL callers" : "");
         }

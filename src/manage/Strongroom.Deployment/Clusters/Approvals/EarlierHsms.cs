@@ -58,7 +58,7 @@ public sealed class EarlierHsms(ClusterControl clusters, DeployedCluster cluster
         {
             return (await clusters.ReportAsync(hsm, cancel)).Version;
         }
-        catch (Exception silent) when (silent is HsmUnreachableException or HsmRefusedException)
+        catch (Exception failure) when (failure is HsmUnreachableException or HsmRefusedException)
         {
             return null;
         }

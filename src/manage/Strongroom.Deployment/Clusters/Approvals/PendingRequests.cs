@@ -39,7 +39,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     }
 
     public Task<WirePendingRequest?> FindAsync(string operations, CancellationToken cancel) =>
-        AskAsync(new(operations, Question: "", (ulong)QuorumService.Cluster, Create: false), cancel);
+        AskAsync(new OpenRequestRequest(operations, Question: "", (ulong)QuorumService.Cluster, Create: false), cancel);
 
     /// <param name="question">A certificate signing request for the admin who has the roots; or empty.</param>
     public async Task<WirePendingRequest> OpenAsync(string operations, string question, QuorumService service, CancellationToken cancel) =>
@@ -98,7 +98,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
 
     /// <summary>Whether an HSM has refused an operation because its request lacks approvals.</summary>
     public static bool IsWaiting(HsmRefusedException refused) =>
-        refused.Reason is RefusalReason.ApprovalPending or RefusalReason.ApprovalNeeded && HsmCauses.RequestCodeOf(refused.Cause) is not "";
+        refused.Reason is (RefusalReason.ApprovalPending or RefusalReason.ApprovalNeeded) && HsmCauses.RequestCodeOf(refused.Cause) is not "";
 
     /// <summary>Returns the code of the request for which a refused operation waits. Returns null if the operation has failed for another reason.</summary>
     public static string? FindAwaitedCode(Exception failure)
@@ -170,7 +170,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
 
     private static string HowToApproveAt(IPAddress? address) => address is null ? HowToApprove : $"{HowToApprove} --address {address}";
 
-    // An upgrade may restart this machine's HSM while a command waits.
+    // Retries failures for a minute, because an upgrade may restart this machine's HSM while a command waits.
     private async Task<WirePendingRequest?> RereadPatientlyAsync(WirePendingRequest request, TimeProvider time, CancellationToken cancel)
     {
         var poll = new PollTimer(RestartsWithin, time) { Interval = TimeSpan.FromSeconds(1) };
@@ -180,7 +180,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
             {
                 return await RereadAsync(request, cancel);
             }
-            catch (Exception away) when (away is HsmUnreachableException or HsmRefusedException or RefusalException && !poll.IsOver)
+            catch (Exception failure) when (failure is (HsmUnreachableException or HsmRefusedException or RefusalException) && !poll.IsOver)
             {
                 await poll.PauseAsync(cancel);
             }

@@ -12,7 +12,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
 {
     private const int MaxListed = 1_000_000;
 
-    // R2's code for a bucket lock, with the status 409. Amazon uses that status for passing conflicts.
+    // R2's code for a bucket lock. Its status 409 is not enough, because Amazon uses that for temporary conflicts.
     private const string BucketLock = "ObjectLockedByBucketPolicy";
 
     private readonly S3Connection _connection = new(repository);
@@ -136,9 +136,9 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
             {
                 deleted = request.Objects is [] ? null : (await Client.DeleteObjectsAsync(request, cancel)).DeletedObjects;
             }
-            catch (DeleteObjectsException partly)
+            catch (DeleteObjectsException partialFailure)
             {
-                deleted = partly.Response.DeletedObjects;
+                deleted = partialFailure.Response.DeletedObjects;
             }
             catch (AmazonS3Exception refusal) when (IsRefusal(refusal))
             {
@@ -152,7 +152,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
 
     public void Dispose() => _connection.Dispose();
 
-    // Amazon answers 403 for a locked version, and MinIO 400.
+    // Whether the server forbids or lacks the operation. For a locked version, Amazon answers 403 and MinIO 400.
     private static bool IsRefusal(AmazonS3Exception refusal) =>
         refusal.ErrorCode == BucketLock
         || refusal.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.BadRequest or HttpStatusCode.MethodNotAllowed or HttpStatusCode.NotImplemented;
@@ -210,7 +210,7 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
         }
     }
 
-    // With lastKey, the listing ends on the first page that has a later key.
+    // Lists all versions and delete markers with a prefix. With lastKey, it stops after the page that passes that key.
     private async Task<List<S3ObjectVersion>> ListVersionsAsync(string prefix, CancellationToken cancel, string? lastKey = null)
     {
         var versions = new List<S3ObjectVersion>();
@@ -236,7 +236,8 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
         }
     }
 
-    // Leaves out keys with several versions: those must be deleted in order, and a batch has no order.
+    // Returns the keys that a batch can delete. It omits keys with several versions, because those must be deleted in
+    // order, and a batch has no order. If the server refuses to list versions, it returns all keys.
     private async Task<List<KeyVersion>> FindSingleVersionsAsync(string[] keys, CancellationToken cancel)
     {
         var first = keys.Min(StringComparer.Ordinal)!;
@@ -278,7 +279,8 @@ internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
         {
             var versions = (await ListVersionsAsync(key, cancel)).Where(version => version.Key == key);
 
-            // S3 lists the newest version first. That one and the markers go last, or a lock or an interruption would make an old version visible again.
+            // Delete from oldest to newest (S3 lists the newest first), and the delete markers last. Otherwise a lock
+            // or an interruption would make an old version visible again.
             foreach (var version in versions.Reverse().OrderBy(version => version.IsDeleteMarker == true))
             {
                 await Client.DeleteObjectAsync(_bucket, key, version.VersionId, cancel);
