@@ -89,6 +89,7 @@ public sealed class EvidenceCollector(Layout? layout, string cluster, TimeProvid
         return (report, folder.Path);
     }
 
+    // Fetches a machine's evidence through the endpoint. On failure, it adds a gap and returns no evidence.
     private async Task<(MachineEvidence?, AuditArchive, KeyRuleFile?)> AskMachineAsync(
         RemoteControlPlane? remote,
         Period period,

@@ -57,9 +57,9 @@ public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvi
 
         // Other clusters can belong to other accounts, which must not learn about the whole deployment.
         var clusters = DeploymentFile.Read(layout).Clusters;
-        var isMain = clusters.Length == 1 || query.Cluster == new KmsFiles(layout).Read()?.Cluster;
-        List<string> gaps = isMain ? [] : [Withheld];
-        var collector = new MachineCollector(layout, query.Cluster, isMain ? health : null, time) { MaxChanges = MaxChanges };
+        var seesDeployment = clusters.Length == 1 || query.Cluster == new KmsFiles(layout).Read()?.Cluster;
+        List<string> gaps = seesDeployment ? [] : [Withheld];
+        var collector = new MachineCollector(layout, query.Cluster, seesDeployment ? health : null, time) { MaxChanges = MaxChanges };
         var machine = await collector.CollectAsync(new(query.Since, query.Until), folder, cancel);
         var files = Directory.GetFiles(folder, "*", SearchOption.AllDirectories).ToDictionary(path => Path.GetRelativePath(folder, path), File.ReadAllBytes);
         foreach (var test in StoredLog.OfBackupTests(layout, query.Cluster))
@@ -71,14 +71,14 @@ public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvi
         }
 
         var certificates = await ReadCertificatesAsync(query.Cluster, gaps, cancel);
-        return new(machine, query.WithRules ? ReadRules(query.Cluster, isMain) : null, files, certificates, [.. gaps]);
+        return new(machine, query.WithRules ? ReadRules(query.Cluster, seesDeployment) : null, files, certificates, [.. gaps]);
     }
 
-    private KeyRuleFile ReadRules(string cluster, bool isMain)
+    private KeyRuleFile ReadRules(string cluster, bool withAccounts)
     {
         var all = KeyRuleFile.Read(layout);
-        var applying = all.Clusters.Where(rule => rule.Key == cluster || rule.Key == KeyRuleFile.Others).ToDictionary();
-        return new(applying, isMain ? all.Accounts : KeyRuleFile.None.Accounts);
+        var clusterRules = all.Clusters.Where(rule => rule.Key == cluster || rule.Key == KeyRuleFile.Others).ToDictionary();
+        return new(clusterRules, withAccounts ? all.Accounts : KeyRuleFile.None.Accounts);
     }
 
     private async Task<Dictionary<string, byte[]>> ReadCertificatesAsync(string cluster, List<string> gaps, CancellationToken cancel)

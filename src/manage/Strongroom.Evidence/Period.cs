@@ -27,7 +27,7 @@ public sealed record Period(DateTimeOffset? Since, DateTimeOffset Until)
     /// <summary>Formats a time as the entries of the audit log do. Such texts can be compared as texts.</summary>
     public static string? Iso(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.ffffffZ", CultureInfo.InvariantCulture);
 
-    public bool Contains(DateTimeOffset time) => !(time < Since) && time < Until;
+    public bool Contains(DateTimeOffset time) => (Since is null || time >= Since) && time < Until;
 
     public override string ToString() => $"{(Since is { } since ? Text(since) : "the beginning of the logs")} to {Text(Until)}";
 

@@ -75,8 +75,11 @@ public static class Migrations
         }
     }
 
-    private static MoveResult ResultOf(SkippedEntry entry) =>
-        new(entry.IsUnsupported ? MoveOutcome.Stays : MoveOutcome.Failed, string.Join(' ', entry.Remedy.Select(ShellWord.Quote).Prepend(entry.Reason)));
+    private static MoveResult ResultOf(SkippedEntry entry)
+    {
+        var detail = string.Join(' ', entry.Remedy.Select(ShellWord.Quote).Prepend(entry.Reason));
+        return entry.IsUnsupported ? MoveResult.Stays(detail) : MoveResult.Failed(detail);
+    }
 
     internal static void RequireFile(string path, int maxSize, string kind)
     {

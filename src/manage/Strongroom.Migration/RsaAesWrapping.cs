@@ -5,17 +5,17 @@ internal static class RsaAesWrapping
 {
     public static byte[] Wrap(RSA recipient, ReadOnlySpan<byte> key)
     {
-        Span<byte> transport = stackalloc byte[32];
+        Span<byte> transportKey = stackalloc byte[32];
         try
         {
-            RandomNumberGenerator.Fill(transport);
+            RandomNumberGenerator.Fill(transportKey);
             using var aes = Aes.Create();
-            aes.SetKey(transport);
-            return [.. recipient.Encrypt(transport, RSAEncryptionPadding.OaepSHA256), .. aes.EncryptKeyWrapPadded(key)];
+            aes.SetKey(transportKey);
+            return [.. recipient.Encrypt(transportKey, RSAEncryptionPadding.OaepSHA256), .. aes.EncryptKeyWrapPadded(key)];
         }
         finally
         {
-            CryptographicOperations.ZeroMemory(transport);
+            CryptographicOperations.ZeroMemory(transportKey);
         }
     }
 }

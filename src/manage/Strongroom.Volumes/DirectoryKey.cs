@@ -17,8 +17,7 @@ internal static unsafe partial class DirectoryKey
     private const int KeySize = 64;
     private const uint ByIdentifier = 2; // FSCRYPT_KEY_SPEC_TYPE_IDENTIFIER
 
-    /// <summary>Adds the key to the file system of a directory.</summary>
-    /// <returns>the key's identifier, 16 bytes</returns>
+    /// <summary>Adds the key to the file system of a directory. Returns the key's identifier, 16 bytes.</summary>
     /// <exception cref="VolumeException">The kernel does not accept the key.</exception>
     public static byte[] Add(string directory, ReadOnlySpan<byte> key)
     {

@@ -21,7 +21,7 @@ internal sealed class DraftFile : IDisposable
         Path = target + ".unfinished";
         if (File.Exists(Path))
         {
-            using var leftoverLock = VolumeHeader.Lock(Path);
+            using var leftoverLock = VolumeHeader.Lock(Path); // Fails if another command is still writing the file.
             File.Delete(Path);
         }
 
@@ -63,10 +63,7 @@ internal sealed class DraftFile : IDisposable
 
     public string Path { get; }
 
-    /// <summary>
-    /// Whether the disk has space for the whole volume. That space is then reserved. Otherwise, if the disk becomes full, the volume's file
-    /// system loses data.
-    /// </summary>
+    /// <summary>Whether the whole volume fits on the disk, and is reserved. If not, a full disk causes data loss.</summary>
     public bool HasRoom { get; }
 
     /// <summary>Writes the header, makes the whole file durable, and gives it its final name.</summary>

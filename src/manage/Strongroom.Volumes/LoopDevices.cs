@@ -13,16 +13,14 @@ internal static class LoopDevices
         return names.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
     }
 
-    /// <summary>
-    /// Returns a device whose file had this path, but was deleted or replaced. Returns null if there is none.
-    /// <see cref="OfAsync"/> misses such a device, because losetup compares inodes.
-    /// </summary>
+    /// <summary>Returns a device whose file had this path, but was deleted or replaced. Null if there is none.</summary>
+    /// <remarks><see cref="OfAsync"/> misses such a device, because losetup compares inodes.</remarks>
     public static async Task<string?> FindReplacedAsync(string volume, string devicesFolder = "/sys/block")
     {
-        var deleted = $"{await ResolveAsync(volume)} (deleted)";
+        var deletedName = $"{await ResolveAsync(volume)} (deleted)";
         string[] folders = Directory.Exists(devicesFolder) ? Directory.GetDirectories(devicesFolder, "loop*") : [];
-        var found = Array.Find(folders, folder => ReadBackingFile(folder) == deleted);
-        return found is null ? null : $"/dev/{Path.GetFileName(found)}";
+        var deviceFolder = Array.Find(folders, folder => ReadBackingFile(folder) == deletedName);
+        return deviceFolder is null ? null : $"/dev/{Path.GetFileName(deviceFolder)}";
     }
 
     public static async Task<string> AddAsync(string volume) =>

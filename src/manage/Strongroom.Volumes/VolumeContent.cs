@@ -9,19 +9,16 @@ internal static class VolumeContent
     /// Creates the file system of a volume that has none. It is durable when this returns. Discarding unused blocks is
     /// turned off, now and for later mounts, because a volume file would lose its reserved space.
     /// </summary>
-    /// <param name="device">the device that shows the encrypted part</param>
-    /// <param name="key">64 bytes</param>
+    /// <param name="device">The loop device of the encrypted part.</param>
+    /// <param name="key">The data key, 64 bytes.</param>
     /// <exception cref="VolumeException">The file system was not created.</exception>
     public static Task FormatAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key) =>
         volume.Kind == VolumeKind.Luks2 ? FormatLuksAsync(volume, device, key) : FormatExt4Async(device, key);
 
-    /// <summary>Mounts a volume that has a file system.</summary>
-    /// <param name="device">the device that shows the encrypted part</param>
-    /// <param name="key">64 bytes</param>
-    /// <param name="at">an empty directory</param>
+    /// <summary>Mounts a formatted volume in an empty directory. See <see cref="FormatAsync"/> for device and key.</summary>
     /// <exception cref="VolumeException">The volume is not mounted.</exception>
-    public static Task MountAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key, string at) =>
-        volume.Kind == VolumeKind.Luks2 ? MountLuksAsync(volume, device, key, at) : MountExt4Async(device, key, at);
+    public static Task MountAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key, string mountPoint) =>
+        volume.Kind == VolumeKind.Luks2 ? MountLuksAsync(volume, device, key, mountPoint) : MountExt4Async(device, key, mountPoint);
 
     /// <summary>Returns the block device that the device mapper creates for a volume.</summary>
     public static string Mapped(VolumeHeader volume) => $"/dev/mapper/{volume.Id}";
@@ -43,12 +40,12 @@ internal static class VolumeContent
         }
     }
 
-    private static async Task MountLuksAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key, string at)
+    private static async Task MountLuksAsync(VolumeHeader volume, string device, ReadOnlyMemory<byte> key, string mountPoint)
     {
         await OpenAsync(volume, device, key);
         try
         {
-            await HostProgram.RunAsync("mount", [Mapped(volume), at]);
+            await HostProgram.RunAsync("mount", [Mapped(volume), mountPoint]);
         }
         catch
         {
@@ -74,10 +71,10 @@ internal static class VolumeContent
         });
     }
 
-    private static Task MountExt4Async(string device, ReadOnlyMemory<byte> key, string at) => WithRootMountedAsync(device, async root =>
+    private static Task MountExt4Async(string device, ReadOnlyMemory<byte> key, string mountPoint) => WithRootMountedAsync(device, async root =>
         {
             DirectoryKey.Add(root, key.Span);
-            await HostProgram.RunAsync("mount", ["--bind", Path.Combine(root, EncryptedDirectory), at]);
+            await HostProgram.RunAsync("mount", ["--bind", Path.Combine(root, EncryptedDirectory), mountPoint]);
         });
 
     // The root of an ext4 file system can't be encrypted, so users get a directory in it. The root is only mounted during this work.

@@ -4,9 +4,8 @@ using Strongroom.Files;
 namespace Strongroom.Volumes;
 
 /// <summary>
-/// Volumes with a data key that only a KMS can decrypt. A volume is a file or a whole block device. It contains everything that is needed
-/// to mount it on another machine, except the permission of the KMS. Only the kernel that mounts a volume has the plaintext of its data
-/// key.
+/// Manages volumes: files or block devices with a data key that only a KMS can decrypt. Another machine needs only the
+/// volume and the KMS's permission to mount it. Only the kernel that mounts it has the data key's plaintext.
 /// </summary>
 /// <param name="kms">the KMS, which is called as the user who runs the command</param>
 public sealed class VolumeControl(VolumeKeys kms)
@@ -16,12 +15,10 @@ public sealed class VolumeControl(VolumeKeys kms)
     /// <summary>The smallest volume. LUKS2 itself needs 16 MiB.</summary>
     public const long MinSize = 64L << 20;
 
-    /// <summary>
-    /// The kind of volume that this machine can mount. The device mapper is either in the kernel, or in a module that is loaded when it is
-    /// needed.
-    /// </summary>
+    /// <summary>The kind of volume that this machine can mount.</summary>
     public static VolumeKind DefaultKind => HasDeviceMapper ? VolumeKind.Luks2 : VolumeKind.Ext4;
 
+    // The device mapper is either built into the kernel, or a module that is loaded on demand.
     private static bool HasDeviceMapper =>
         FileContains("/proc/misc", "device-mapper")
         || FileContains($"/lib/modules/{File.ReadAllText("/proc/sys/kernel/osrelease").Trim()}/modules.dep", "/dm-mod.ko");
@@ -117,7 +114,7 @@ public sealed class VolumeControl(VolumeKeys kms)
         }
         finally
         {
-            // The device stays as long as it is mounted.
+            // Also after success: the kernel removes the device only when the volume is unmounted.
             await LoopDevices.RemoveAsync(device);
         }
     }
@@ -212,10 +209,16 @@ public sealed class VolumeControl(VolumeKeys kms)
 
     private static string NewId() => "vol-0" + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
 
-    public static bool IsDevice(string path) =>
-        path.StartsWith("/dev/", StringComparison.Ordinal)
-        && File.Exists(path)
-        && Directory.Exists($"/sys/class/block/{Path.GetFileName(File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path)}");
+    public static bool IsDevice(string path)
+    {
+        if (!path.StartsWith("/dev/", StringComparison.Ordinal) || !File.Exists(path))
+        {
+            return false;
+        }
+
+        var target = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
+        return Directory.Exists($"/sys/class/block/{Path.GetFileName(target)}");
+    }
 
     // Whether the first MiB has only zeros. Any other data on a device would show there.
     private static bool IsEmpty(string device)

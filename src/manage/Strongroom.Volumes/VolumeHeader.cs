@@ -7,9 +7,7 @@ using Strongroom.Files;
 
 namespace Strongroom.Volumes;
 
-/// <summary>
-/// The description of a volume: JSON in its first 4096 bytes, followed by zeros. The encrypted part starts at <see cref="ContentAt"/>.
-/// </summary>
+/// <summary>A volume's first 4096 bytes: JSON, then zeros. The encrypted part starts at <see cref="ContentAt"/>.</summary>
 /// <param name="Id">vol- and 17 hexadecimal digits. It is the encryption context of the data key.</param>
 /// <param name="Key">ARN of the KMS key</param>
 /// <param name="DataKey">64 bytes, encrypted with the KMS key</param>

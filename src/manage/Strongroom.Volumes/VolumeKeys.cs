@@ -12,15 +12,14 @@ public sealed class VolumeKeys(KmsAccess access, TimeProvider time, KmsRetries? 
 {
     private readonly KmsConnection _kms = new(access, time, retries ?? KmsRetries.Transient);
 
-    /// <summary>Generates a data key. Its plaintext is not returned.</summary>
-    /// <returns>ARN of the KMS key, and the data key that is encrypted with it</returns>
-    internal async Task<(string Key, byte[] Encrypted)> GenerateAsync(string key, int length, string volume, CancellationToken cancel)
+    /// <summary>Generates a data key. Returns the KMS key's ARN and the encrypted data key, without plaintext.</summary>
+    internal async Task<(string Key, byte[] Encrypted)> GenerateAsync(string key, int length, string volumeId, CancellationToken cancel)
     {
         var input = new JsonObject
         {
             ["KeyId"] = key,
             ["NumberOfBytes"] = length,
-            ["EncryptionContext"] = Context(volume),
+            ["EncryptionContext"] = Context(volumeId),
         };
         return await AskForDataKeyAsync("GenerateDataKeyWithoutPlaintext", input, cancel);
     }
@@ -40,7 +39,7 @@ public sealed class VolumeKeys(KmsAccess access, TimeProvider time, KmsRetries? 
     }
 
     /// <summary>Encrypts a volume's data key for a copy of the volume. The plaintext does not leave the KMS.</summary>
-    internal async Task<(string Key, byte[] Encrypted)> ReEncryptAsync(VolumeHeader volume, string copy, string key, CancellationToken cancel)
+    internal async Task<(string Key, byte[] Encrypted)> ReEncryptAsync(VolumeHeader volume, string copyId, string key, CancellationToken cancel)
     {
         var input = new JsonObject
         {
@@ -48,7 +47,7 @@ public sealed class VolumeKeys(KmsAccess access, TimeProvider time, KmsRetries? 
             ["SourceKeyId"] = volume.Key,
             ["SourceEncryptionContext"] = Context(volume.Id),
             ["DestinationKeyId"] = key,
-            ["DestinationEncryptionContext"] = Context(copy),
+            ["DestinationEncryptionContext"] = Context(copyId),
         };
         return await AskForDataKeyAsync("ReEncrypt", input, cancel);
     }
@@ -78,7 +77,7 @@ public sealed class VolumeKeys(KmsAccess access, TimeProvider time, KmsRetries? 
     // The same encryption context as for EBS, so that existing policies and grants for EBS also work.
     private static JsonObject Context(string volume) => new() { ["aws:ebs:id"] = volume };
 
-    // The plaintext is never stored in a string, because strings can't be cleared.
+    // Decodes the member Plaintext of a JSON answer. It avoids strings, because they can't be cleared.
     internal static byte[] Plaintext(ReadOnlySpan<byte> answer)
     {
         var reader = new Utf8JsonReader(answer);

@@ -6,9 +6,6 @@ public enum VolumeKind
     /// <summary>LUKS2: the kernel's device mapper encrypts the whole volume.</summary>
     Luks2,
 
-    /// <summary>
-    /// ext4 itself encrypts each file. This is for kernels without a device mapper. Sizes, times and modes of files are not encrypted, only
-    /// their names and contents.
-    /// </summary>
+    /// <summary>For kernels without a device mapper: ext4 encrypts names and contents, but not sizes, times or modes.</summary>
     Ext4,
 }

@@ -19,7 +19,7 @@ public abstract class SetupChoices
     /// <summary>Returns the cluster of an earlier run, or a new one. Its store must be ready.</summary>
     public abstract Task<DeployedCluster> PrepareClusterAsync(CancellationToken cancel);
 
-    /// <param name="index">0 for the first HSM.</param>
+    /// <summary>Returns the choices for an HSM. The first one has the index 0.</summary>
     public abstract NewHsm ChooseHsm(DeployedCluster cluster, int index);
 
     /// <summary>Starts and unseals an HSM.</summary>

@@ -14,7 +14,7 @@ public sealed class UnclaimedCluster(DeployedCluster cluster, NewHsm first, stri
     public string Again => again;
 
     /// <summary>Returns the cluster whose <c>cluster create</c> ended before it showed the code, or null.</summary>
-    /// <remarks>An initialized cluster does not count, because somebody has claimed it in spite of its mark.</remarks>
+    /// <remarks>A cluster with a trust anchor does not count, because a customer has already claimed it.</remarks>
     public static DeployedCluster? FindUnfinished(Layout layout)
     {
         var deployment = DeploymentFile.Read(layout);

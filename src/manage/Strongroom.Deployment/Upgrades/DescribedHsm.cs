@@ -105,10 +105,11 @@ internal sealed partial class DescribedHsm(DescribeHsmReply reply)
     // Returns the first label of each line whose value is 1.
     private string[] FlaggedLabels(string metric) => [.. from series in Labelled(metric) where series.Value == 1 select series.Labels[0]];
 
+    // Sums the series of operations_total that have all these label values.
     private ulong CountOperations(params string[] labels) =>
         Labelled("operations_total").Where(series => labels.All(label => series.Labels.Contains(label))).Aggregate(0UL, (sum, series) => sum + series.Value);
 
-    // The values of the labels are in quotes.
+    // Lists the series of a metric, such as name{a="x",b="y"}. Label values are the odd parts between the quotes.
     private IEnumerable<(string[] Labels, ulong Value)> Labelled(string metric) =>
         from counter in _counters
         where counter.Key.StartsWith(Prefix + metric + "{", StringComparison.Ordinal)

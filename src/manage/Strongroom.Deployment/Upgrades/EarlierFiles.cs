@@ -29,7 +29,7 @@ internal sealed class EarlierFiles(Layout layout)
     private const string Xks = "xks/xks.sealed";
     private const string Root = "endpoint/root.key";
 
-    // The last one is the sign that the others are there. The file of the XKS proxy stays in use, for its settings.
+    // Identities is last, because Exist checks for that file. The XKS proxy's file stays in use, for its settings.
     private static readonly string[] Retired =
     [
         Common,
@@ -47,6 +47,7 @@ internal sealed class EarlierFiles(Layout layout)
     /// <summary>Whether the endpoint still has its files of that release.</summary>
     public bool Exist => Has(Identities);
 
+    /// <summary>Converts the files to records. Returns null if there is nothing to import.</summary>
     public LocalRecords? Read()
     {
         // A newer endpoint that has lost its records must not import the XKS proxy's file, which is outdated by then.
@@ -65,7 +66,8 @@ internal sealed class EarlierFiles(Layout layout)
             return new(records, RecordHome.File);
         }
 
-        return new(WithServices(WithEndpoint(records), root.Id), Has(Common) ? RecordHome.SharedKms : RecordHome.File) { IsWithdrawn = Has(Frozen) };
+        records = WithServices(WithEndpoint(records), root.Id);
+        return new(records, Has(Common) ? RecordHome.SharedKms : RecordHome.File) { IsWithdrawn = Has(Frozen) };
     }
 
     /// <summary>
@@ -76,6 +78,7 @@ internal sealed class EarlierFiles(Layout layout)
 
     public void RequireUnused()
     {
+        // Servers of an earlier release don't listen on the socket for records.
         if (RecordSocket.Listens(layout.ServersSocket) && !RecordSocket.Listens(layout.RecordsSocket))
         {
             throw new RefusalException(
@@ -133,7 +136,8 @@ internal sealed class EarlierFiles(Layout layout)
                     ServiceSettings.Kind,
                     new ServiceSettings(service, machine, port) { Region = (string?)settings["Region"], Key = (string?)settings["Key"] }
                 );
-                records = Add(Add(records, VaultToken.Kind, settings["Tokens"], machine), VaultSecret.Kind, settings["Secrets"], machine);
+                records = Add(records, VaultToken.Kind, settings["Tokens"], machine);
+                records = Add(records, VaultSecret.Kind, settings["Secrets"], machine);
             }
         }
 

@@ -31,7 +31,8 @@ public sealed class EarlierReleases(Layout layout) : IEarlierFiles
     public void RetireIfImported(LocalRecords local, bool hasKms)
     {
         var isImportedByKms = local.Revision > 0;
-        if (_files.Exist && (isImportedByKms || (!hasKms && local.Version > 0)))
+        var isImportedLocally = !hasKms && local.Version > 0;
+        if (_files.Exist && (isImportedByKms || isImportedLocally))
         {
             _files.Retire();
         }

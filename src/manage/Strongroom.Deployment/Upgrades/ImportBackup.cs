@@ -15,6 +15,7 @@ internal sealed class ImportBackup(Layout layout)
     private (long When, string Cause)? _failure;
     private bool _isBackedUp;
 
+    /// <summary>Returns null if the import can begin, or else why the backup failed.</summary>
     public async Task<string?> RunAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var earlierFiles = new EarlierFiles(layout);
@@ -35,12 +36,12 @@ internal sealed class ImportBackup(Layout layout)
                 Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
                 var name = string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}-{DateTime.UtcNow:yyyyMMdd'T'HHmmss'Z'}-before-import.backup");
                 var file = Path.Combine(layout.Backups, name);
-                var made = await new ClusterBackup(layout, new ClusterControl(layout)).WriteAsync(cluster, file, withKms: true, report: null, cancel);
+                var backup = await new ClusterBackup(layout, new ClusterControl(layout)).WriteAsync(cluster, file, withKms: true, report: null, cancel);
                 _isBackedUp = true;
-                made.ToPosition().Record(layout, file);
+                backup.ToPosition().Record(layout, file);
             }
 
-            // From now on, only the backup leads back. If release 0.1 ran with these files again, each release would miss the other one's changes.
+            // From now on, a downgrade needs the backup. If release 0.1 ran with these files again, each release would miss the other one's changes.
             new EndpointFiles(layout).Records.Update(local => local); // Saves the old files' content as records.
             earlierFiles.Retire();
             return null;

@@ -28,15 +28,15 @@ internal sealed class DeviceKey(KeyUse use) : IExternalKey
             : throw new RefusalException("The secret was encrypted with a scheme that this release does not know.", "Install a newer release.");
 
     // If pcscd refuses a client, its module finds no token and reports no error.
-    internal static RefusalException Absent(string[] found)
+    internal static RefusalException Absent(string[] presentTokens)
     {
         const string Connect = "Connect the device, and check the module's variables in --external-key-env.";
-        return found is []
+        return presentTokens is []
             ? new(
                 "The token is absent. The module finds none.",
                 $"{Connect} For a smart card, polkit must let the HSM's user use pcscd: docs/reference/unsealing.md"
             )
-            : new($"The token is absent. The module finds {string.Join(", ", found.Take(4))}.", Connect);
+            : new($"The token is absent. The module finds {string.Join(", ", presentTokens.Take(4))}.", Connect);
     }
 
     private static byte[] Unwrap(Pkcs11Token token, ulong key, byte[] wrapped)
@@ -51,6 +51,7 @@ internal sealed class DeviceKey(KeyUse use) : IExternalKey
         }
     }
 
+    // Returns the result of the first scheme that the token decrypts correctly in a trial.
     private static byte[] Wrap(Pkcs11Token token, ulong key, byte[] secret)
     {
         using var rsa = ReadPublicKey(token, key);

@@ -20,11 +20,10 @@ internal sealed record KeyUse(Layout Layout, string Key, string VariablesFile, s
         var lines = VariablesFile is "" ? [] : ReadPrivate(VariablesFile).Split('\n', StringSplitOptions.TrimEntries);
         foreach (var (index, line) in lines.Index().Where(line => line.Item is not ("" or ['#', ..])))
         {
-            if (
-                line.Split('=', 2) is not [{ Length: > 0 } name, [not ('"' or '\''), ..] value]
-                || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_')
-                || !variables.TryAdd(name, value)
-            )
+            var parts = line.Split('=', 2);
+            var isValidName = parts[0] is not "" && parts[0].All(c => char.IsAsciiLetterOrDigit(c) || c == '_');
+            var hasUnquotedValue = parts is [_, [not ('"' or '\''), ..]];
+            if (!isValidName || !hasUnquotedValue || !variables.TryAdd(parts[0], parts[1]))
             {
                 throw new RefusalException(
                     $"Line {index + 1} of {VariablesFile} is invalid.",
@@ -36,7 +35,7 @@ internal sealed record KeyUse(Layout Layout, string Key, string VariablesFile, s
         return variables;
     }
 
-    /// <summary>Returns the path. A trial refuses a file that a command can read, but the service can't.</summary>
+    /// <summary>Returns the path. In a trial, it refuses a path that is hidden from the systemd service.</summary>
     public string RequireVisible(string path)
     {
         if (IsTrial && ServiceUnit.Installed(Layout) is not null && ServiceUnit.FindHiddenFolder(path) is { } folder)

@@ -73,7 +73,7 @@ internal sealed class Pkcs11Uri
                 throw Invalid($"has the attribute {pair[0]} where only these are supported: {string.Join(", ", supported)}");
             }
 
-            // The decoder is for forms, in which + is a space.
+            // Escape +, because WebUtility would decode it as a space.
             var encoded = Encoding.UTF8.GetBytes(pair[^1].Replace("+", "%2B", StringComparison.Ordinal));
             if (pair is not [_, not ""] || !_values.TryAdd(pair[0], WebUtility.UrlDecodeToBytes(encoded, 0, encoded.Length)))
             {

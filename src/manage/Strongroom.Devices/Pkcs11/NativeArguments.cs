@@ -27,14 +27,15 @@ internal sealed unsafe class NativeArguments : IDisposable
 
     public ulong Words(params ReadOnlySpan<ulong> words) => Bytes(MemoryMarshal.AsBytes(words));
 
+    /// <summary>Returns the address of an array of CK_ATTRIBUTE: type, pointer to the value, and its length.</summary>
     public ulong Template(ObjectAttributes template) =>
         Words([.. template.Values.SelectMany(pair => new[] { (ulong)pair.Key, Bytes(pair.Value), (ulong)pair.Value.Length })]);
 
     /// <summary>Returns the address of a CK_MECHANISM: type, pointer to the parameter, and its length.</summary>
-    public ulong Mechanism(Pkcs11Mechanism call)
+    public ulong Mechanism(Pkcs11Mechanism mechanism)
     {
-        ulong[] fields = [.. call.Fields.Select(field => field is byte[] bytes ? Bytes(bytes) : (ulong)field)];
-        return Words((ulong)call.Type, fields.Length == 0 ? 0 : Words(fields), (ulong)fields.Length * sizeof(ulong));
+        ulong[] fields = [.. mechanism.Fields.Select(field => field is byte[] bytes ? Bytes(bytes) : (ulong)field)];
+        return Words((ulong)mechanism.Type, fields.Length == 0 ? 0 : Words(fields), (ulong)fields.Length * sizeof(ulong));
     }
 
     /// <summary>Also clears the memory, which may contain a PIN.</summary>

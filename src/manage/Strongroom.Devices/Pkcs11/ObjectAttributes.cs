@@ -22,6 +22,7 @@ internal sealed class ObjectAttributes
 
     public bool Is(Ck.Attribute name) => this[name] is [not 0];
 
+    /// <summary>Returns the value as a CK_ULONG, or ulong.MaxValue if it is missing or has another size.</summary>
     public ulong Number(Ck.Attribute name) => this[name].Length == sizeof(ulong) ? BitConverter.ToUInt64(this[name]) : ulong.MaxValue;
 
     public ObjectAttributes Set(Ck.Attribute name, byte[] value)

@@ -24,9 +24,7 @@ internal sealed partial class Pkcs11Token
         return found;
     }
 
-    /// <summary>
-    /// Returns those of the attributes that the object has. Each is read by itself, because some tokens stop at the first one that they lack.
-    /// </summary>
+    /// <summary>Reads the attributes that the object has. Some tokens stop at a missing one, so each has its own call.</summary>
     public ObjectAttributes Read(ulong handle, params IEnumerable<Ck.Attribute> names)
     {
         using var memory = new NativeArguments();
@@ -35,11 +33,11 @@ internal sealed partial class Pkcs11Token
         {
             if (LengthOf(handle, name) is { } length)
             {
-                var room = memory.Room(length);
-                var attribute = memory.Words((ulong)name, room, (ulong)length);
+                var buffer = memory.Room(length);
+                var attribute = memory.Words((ulong)name, buffer, (ulong)length);
                 Call(Ck.Function.C_GetAttributeValue, _session, handle, attribute, 1);
                 var written = NativeArguments.Word(attribute, ValueLenField);
-                values.Set(name, NativeArguments.Read(room, Math.Min(written, (ulong)length)));
+                values.Set(name, NativeArguments.Read(buffer, Math.Min(written, (ulong)length)));
             }
         }
 

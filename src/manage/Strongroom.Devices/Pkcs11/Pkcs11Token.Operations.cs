@@ -36,9 +36,9 @@ internal sealed partial class Pkcs11Token
 
     private byte[] Output(Ck.Function function, NativeArguments memory, params ReadOnlySpan<ulong> firstArguments)
     {
-        var room = memory.Room(MaxOutputLength);
+        var buffer = memory.Room(MaxOutputLength);
         var length = memory.Words(MaxOutputLength);
-        Call(function, [_session, .. firstArguments, room, length]);
-        return NativeArguments.Read(room, Math.Min(NativeArguments.Word(length), MaxOutputLength));
+        Call(function, [_session, .. firstArguments, buffer, length]);
+        return NativeArguments.Read(buffer, Math.Min(NativeArguments.Word(length), MaxOutputLength));
     }
 }

@@ -38,6 +38,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
             throw new RefusalException($"{module} has no PKCS#11 functions.");
         }
 
+        // Strongroom's own module has a vendor interface, whose function SR_LastCause explains refusals.
         var hasInterfaces = NativeLibrary.TryGetExport(library, "C_GetInterface", out var getInterface);
         if (hasInterfaces && Invoke((ulong)getInterface, memory.Bytes("Vendor Strongroom\0"u8), 0, list, 0) == 0)
         {
@@ -46,7 +47,8 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
             _lastCause = NativeArguments.Word(vendorFunctions, 2);
         }
 
-        var result = Try(Ck.Function.C_Initialize, memory.Words(0, 0, 0, 0, Ckf.OsLockingOk, 0));
+        var initializeArguments = memory.Words(0, 0, 0, 0, Ckf.OsLockingOk, 0); // No mutex callbacks.
+        var result = Try(Ck.Function.C_Initialize, initializeArguments);
         if (result == Ck.Result.CKR_CRYPTOKI_ALREADY_INITIALIZED)
         {
             throw new RefusalException($"{module} is Strongroom's own module.", "Give --module the module of the other token.");
@@ -84,11 +86,10 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
         List<PresentToken> tokens = [];
         for (var index = 0; index < (int)Math.Min(NativeArguments.Word(count), MaxSlots); index++)
         {
-            // SoftHSM always offers an empty token without a label.
             var slot = NativeArguments.Word(slots, index);
             var hasInfo = Try(Ck.Function.C_GetTokenInfo, slot, info) == Ck.Result.CKR_OK;
             var token = hasInfo ? PresentToken.Parse(slot, NativeArguments.Read(info, PresentToken.SizeOfInfo)) : null;
-            if (token is { Label.Length: > 0 })
+            if (token is { Label.Length: > 0 }) // SoftHSM always offers an empty token without a label.
             {
                 tokens.Add(token);
             }
@@ -158,6 +159,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
         }
     }
 
+    // Returns " (CAUSE)" for the last refusal, or "" if the module gives none. Only Strongroom's module does.
     private string ReadLastCause()
     {
         const int MaxCauseLength = 1024;

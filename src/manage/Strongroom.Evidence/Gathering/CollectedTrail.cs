@@ -42,14 +42,18 @@ internal sealed record CollectedTrail(
         var lines = logs.Where(log => log.Verdict.Break is null).SelectMany(log => (noteCounted?.Invoke(search) ?? search).Read(log.Source));
         var changes = new List<JsonObject>();
         var exports = new KmipExports();
-        var size = 0L;
+        var changesLength = 0L;
         HashSet<UInt128> lineHashes = [];
         foreach (var line in lines)
         {
-            // The branches of a log begin with the same lines, so lineHashes skips the repeats.
-            if (Parse(line) is not { } call || TimeOf(call) is not { } time || !period.Contains(time) || !lineHashes.Add(HashOf(line)))
+            if (Parse(line) is not { } call || TimeOf(call) is not { } time || !period.Contains(time))
             {
                 continue;
+            }
+
+            if (!lineHashes.Add(HashOf(line)))
+            {
+                continue; // The branches of a log begin with the same lines.
             }
 
             if ((string?)call["eventName"] == Sections.KmipExports.EventName)
@@ -59,23 +63,23 @@ internal sealed record CollectedTrail(
             else if (call["readOnly"]?.GetValueKind() == JsonValueKind.False)
             {
                 changes.Add(call);
-                size += line.Length;
+                changesLength += line.Length;
             }
 
-            if (size > maxChanges)
+            if (changesLength > maxChanges)
             {
                 throw new RefusalException($"The period's changes have more than {maxChanges >> 20} MiB. Divide the period.");
             }
         }
 
-        var spans = Array.ConvertAll(logs, log => Measure(log.Source, log.Verdict));
-        var verdicts = logs.Select((log, at) => Describe(log.Verdict, spans[at], at == 0 ? kms.Server : null));
+        var timeRanges = Array.ConvertAll(logs, log => Measure(log.Source, log.Verdict));
+        var verdicts = logs.Select((log, index) => Describe(log.Verdict, timeRanges[index], ownServer: index == 0 ? kms.Server : null));
         var breaks = logs.Where(log => log.Verdict.Break is not null)
             .Select(log => $"The trail is not intact: {log.Verdict.Break}. Its calls are left out. Choose a later --since.");
         return new(
             kms.Server,
             kms.IsShared,
-            spans,
+            timeRanges,
             MachineStatement.Of(verdicts),
             [.. changes.OrderBy(TimeOf)],
             MachineStatement.Of(exports.Statements()),

@@ -35,16 +35,16 @@ internal sealed record CopiedLog(string Hsm, string Folder, bool IsRestoreTest, 
     /// <summary>Returns the entries that a valid signature covers. Entries after a fault in the log prove nothing, so they are left out.</summary>
     public IEnumerable<AuditEntry> SignedEntries()
     {
-        var last = Report.CompleteUpTo?.Sequence ?? 0;
-        if (last == 0)
+        var lastSigned = Report.CompleteUpTo?.Sequence ?? 0;
+        if (lastSigned == 0)
         {
             yield break;
         }
 
-        foreach (var entry in SegmentEntries.Of(Folder).TakeWhile(entry => entry.Event.Sequence <= last).Where(IsOutsideHoles))
+        foreach (var entry in SegmentEntries.Of(Folder).TakeWhile(entry => entry.Event.Sequence <= lastSigned).Where(IsOutsideHoles))
         {
             yield return entry;
-            if (entry.Event.Sequence == last)
+            if (entry.Event.Sequence == lastSigned)
             {
                 yield break; // The next record may be unreadable.
             }

@@ -30,30 +30,30 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
         }
 
         var files = LogFiles.Segments(folder).Where(file => new FileInfo(file.Path).Length > 0).ToDictionary(file => file.Number);
-        var oldest = files.Keys.Append(uint.MaxValue).Min();
+        var oldestInFolder = files.Keys.Append(uint.MaxValue).Min();
         var bytes = files.Values.Sum(file => new FileInfo(file.Path).Length);
-        OpeningRecord? next = null; // The first record of the oldest segment so far. The loop goes backwards.
+        OpeningRecord? earliestOpening = null; // The first record of the oldest segment so far. The loop goes backwards.
         var newest = listedFrom ?? files.Keys.Concat(copies.Select(same => same.Key)).Max();
         for (var number = newest; number > 0; number--)
         {
             // Once the period is covered, the size limit or the first hole ends the loop.
-            var coversPeriod = next?.Time < since;
-            if (number < oldest && coversPeriod && bytes >= MaxBytes)
+            var coversPeriod = earliestOpening?.Time < since;
+            if (number < oldestInFolder && coversPeriod && bytes >= MaxBytes)
             {
                 break;
             }
 
-            var (opening, added) = await CompleteAsync(folder, files.GetValueOrDefault(number), copies[number], scan => Fits(scan, next), cancel);
+            var (opening, added) = await CompleteAsync(folder, files.GetValueOrDefault(number), copies[number], scan => Fits(scan, earliestOpening), cancel);
             if (opening is null && coversPeriod)
             {
                 break;
             }
 
-            next = opening ?? next;
+            earliestOpening = opening ?? earliestOpening;
             bytes += added;
         }
 
-        return next?.Segment < oldest;
+        return earliestOpening?.Segment < oldestInFolder;
     }
 
     // Puts the fullest copy of a segment into the folder. An export can have only the beginning of its last segment.
@@ -93,6 +93,7 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
         File.Move(draft, Path.Combine(folder, LogFiles.NameOf(number, isCompressed)), overwrite: true);
     }
 
+    // Downloads the HSM's certificates unless the folder has them. Returns false if they are unavailable.
     private async Task<bool> AddCertificatesAsync(string hsm, string folder, CancellationToken cancel)
     {
         var path = Path.Combine(folder, LogFiles.Certificates);
@@ -115,6 +116,14 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
     }
 
     // A segment must lead to the next one, or be undamaged before a hole: verifiers accept no entry after damage.
-    private static bool Fits(SegmentScan scan, OpeningRecord? next) =>
-        next is null || scan.Chain == next.Before || (scan.Opening?.Segment + 1 < next.Segment && !scan.IsBroken);
+    private static bool Fits(SegmentScan scan, OpeningRecord? next)
+    {
+        if (next is null || scan.Chain == next.Before)
+        {
+            return true;
+        }
+
+        var isBeforeHole = scan.Opening?.Segment + 1 < next.Segment;
+        return isBeforeHole && !scan.IsBroken;
+    }
 }

@@ -32,7 +32,8 @@ internal static class LogCopies
             await using var client = hsm.Connect(admin);
             try
             {
-                ends.Add((id, false, await DownloadAsync(new AuditSource(client), FolderOf(id, isRestoreTest: false), cancel)));
+                var head = await DownloadAsync(new AuditSource(client), FolderOf(id, isRestoreTest: false), cancel);
+                ends.Add((id, IsRestoreTest: false, head));
             }
             catch (Exception error) when (error is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
             {
@@ -41,7 +42,7 @@ internal static class LogCopies
             }
         }
 
-        var firstSent = ends.ToDictionary(end => end.Hsm, end => (uint?)LogFiles.Segments(FolderOf(end.Hsm, isRestoreTest: false))[0].Number);
+        var firstLiveSegments = ends.ToDictionary(end => end.Hsm, end => (uint?)LogFiles.Segments(FolderOf(end.Hsm, isRestoreTest: false))[0].Number);
 
         // The newest copy of a segment is the most complete one. So the HSMs' own segments come first, and then the newest export.
         foreach (var log in stored.OrderByDescending(log => log.End?.Sequence ?? ulong.MaxValue))
@@ -56,7 +57,7 @@ internal static class LogCopies
         {
             var (hsm, isRestoreTest) = log.Key;
             var folder = FolderOf(hsm, isRestoreTest);
-            var beginsInArchive = !isRestoreTest && await backfill.FillAsync(hsm.Value, folder, firstSent.GetValueOrDefault(hsm), cancel);
+            var beginsInArchive = !isRestoreTest && await backfill.FillAsync(hsm.Value, folder, firstLiveSegments.GetValueOrDefault(hsm), cancel);
             if (LogFiles.Segments(folder).Count == 0)
             {
                 Directory.Delete(folder, recursive: true);
@@ -64,7 +65,7 @@ internal static class LogCopies
             }
 
             var copied = CopiedLog.Verify(hsm.Value, folder, isRestoreTest, [.. log.OfType<AuditHead>()], beginsInArchive);
-            logs.Add(copied with { IsCurrent = firstSent.ContainsKey(hsm) });
+            logs.Add(copied with { IsCurrent = firstLiveSegments.ContainsKey(hsm) });
         }
 
         return logs;

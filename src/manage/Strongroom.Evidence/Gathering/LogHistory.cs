@@ -72,11 +72,10 @@ internal sealed class LogHistory
     /// <summary>Returns the entries of a topic, oldest first. For HSMs, users, rules and backups this includes entries outside the period.</summary>
     public IEnumerable<AuditEntry> Ever(Topic topic) => _entries.Where(row => row.Topic == topic).Select(row => row.Entry).OrderBy(entry => entry.Event.Time);
 
-    /// <summary>
-    /// Returns the entries that show the age of a key: first the creation of its material, then each copy. Empty if the creation is not logged.
-    /// </summary>
+    /// <summary>Returns the creation of a key's material, then each copy. Empty if the creation is not logged.</summary>
     public IReadOnlyList<AuditEntry> OriginOf(ulong key)
     {
+        // The limit on the steps ends a cycle of copies.
         var steps = new List<AuditEntry>();
         while (_creations.TryGetValue(key, out var entry) && steps.Count < _creations.Count)
         {

@@ -88,7 +88,7 @@ internal sealed record PresentState
         };
     }
 
-    // The caller's own region is first, so that a refusal there ends the command.
+    // Lists the account's regions. The caller's own is first, because a refusal there ends the command.
     private static async Task<string[]> ListRegionsAsync(KmsAccess kms, List<string> gaps, TimeProvider time, CancellationToken cancel)
     {
         using var connection = new KmsConnection(kms, time);
@@ -123,8 +123,8 @@ internal sealed record PresentState
 
     private static async Task<ObservedHsm> ObserveAsync(HsmClient admin, WireHsmPlace place, List<string> gaps, TimeProvider time, CancellationToken cancel)
     {
-        var silent = new ObservedHsm(place, Info: null, 0);
-        await using var client = silent.Connect(admin);
+        var unreachable = new ObservedHsm(place, Info: null, 0);
+        await using var client = unreachable.Connect(admin);
         try
         {
             var info = await client.GetClusterInfoAsync(cancel);
@@ -135,14 +135,14 @@ internal sealed record PresentState
                 .ParseExact(token.UtcTime, "yyyyMMddHHmmss'00'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal)
                 .ToUnixTimeSeconds();
 
-            // The HSM has read its clock at some moment during the call. So a slow answer is not a difference.
+            // The HSM read its clock during the call. Compare it with the nearest local time in that interval.
             var localClock = Math.Max(asked, Math.Min(clock, answered));
             return new ObservedHsm(place, info, clock - localClock);
         }
         catch (Exception error) when (error is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
         {
             gaps.Add($"{place.Hsm} does not answer, so its log could not be read: {error.Message}");
-            return silent;
+            return unreachable;
         }
     }
 }

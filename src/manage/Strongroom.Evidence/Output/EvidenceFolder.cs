@@ -14,7 +14,12 @@ internal sealed class EvidenceFolder : IDisposable
     /// <exception cref="RefusalException">The folder exists, or can't be created.</exception>
     public EvidenceFolder(string path)
     {
-        Path = path.Length > 0 ? System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(path)) : throw new RefusalException("--out is empty.");
+        if (path is "")
+        {
+            throw new RefusalException("--out is empty.");
+        }
+
+        Path = System.IO.Path.TrimEndingDirectorySeparator(System.IO.Path.GetFullPath(path));
         Draft = $"{Path}.unfinished-{Guid.NewGuid().ToString()[..8]}";
         if (System.IO.Path.Exists(Path))
         {

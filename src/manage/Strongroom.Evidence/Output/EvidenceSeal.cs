@@ -15,7 +15,7 @@ internal sealed class EvidenceSeal(LogExcerpt login)
     // The HSM has logged the listing of the segments, so the record is in one of the newest ones.
     private const int SearchedSegments = 3;
 
-    /// <summary>Returns null if no intact log has the record.</summary>
+    /// <summary>Finds this command's login in the logs. Returns null if no intact log has it.</summary>
     public static EvidenceSeal? Find(HsmClient admin, IReadOnlyList<CopiedLog> logs)
     {
         var instance = AuditDigest.From(admin.InstancePublicKey.Span);
@@ -24,7 +24,7 @@ internal sealed class EvidenceSeal(LogExcerpt login)
         return logs.Where(log => log.Report.IsIntact)
             .Select(log => LogExcerpt.Find(LogFiles.Segments(log.Folder).TakeLast(SearchedSegments), IsOwnLogin))
             .OfType<LogExcerpt>()
-            .OrderBy(excerpt => excerpt.Records.Count) // verify.sh starts openssl for each record
+            .OrderBy(excerpt => excerpt.Records.Count) // Prefer the shortest: verify.sh starts openssl for each record.
             .Select(excerpt => new EvidenceSeal(excerpt))
             .FirstOrDefault();
     }

@@ -14,14 +14,7 @@ internal static class BackupStatements
         var realRestores = inPeriod.Where(entry => entry.Event.Operation == AuditOperation.RestoreEnd);
         AuditEntry[] restores = [.. realRestores, .. history.RestoreTests];
 
-        // An HSM makes one backup at a time. A beginning is shown only if the backup has no end.
-        var finishedBeginnings = history
-            .Ever(Topic.Backups)
-            .GroupBy(entry => entry.Log.Hsm, (_, entries) => entries.OrderBy(entry => entry.Event.Sequence).ToArray())
-            .SelectMany(entries => entries.Zip(entries.Skip(1)))
-            .Where(pair => pair is { First.Event.Operation: AuditOperation.BackupBegin, Second.Event.Operation: AuditOperation.BackupEnd })
-            .Select(pair => pair.First)
-            .ToHashSet();
+        var finishedBeginnings = FindFinishedBeginnings(history); // Only the beginnings of unfinished backups are shown.
         return
         [
             CountOf("backups", "Backups that the HSMs wrote and then verified by reading them", backups),
@@ -39,6 +32,16 @@ internal static class BackupStatements
             EvidenceStatement.Observed,
             new JsonObject { ["failed_test"] = Period.Iso(test.Began), ["cause"] = test.Cause }
         );
+
+    // An HSM makes one backup at a time, so a finished backup's beginning is directly followed by its end.
+    private static HashSet<AuditEntry> FindFinishedBeginnings(LogHistory history) =>
+        history
+            .Ever(Topic.Backups)
+            .GroupBy(entry => entry.Log.Hsm, (_, entries) => entries.OrderBy(entry => entry.Event.Sequence).ToArray())
+            .SelectMany(entries => entries.Zip(entries.Skip(1)))
+            .Where(pair => pair is { First.Event.Operation: AuditOperation.BackupBegin, Second.Event.Operation: AuditOperation.BackupEnd })
+            .Select(pair => pair.First)
+            .ToHashSet();
 
     private static IEnumerable<EvidenceStatement> OfTest(AuditEntry restore, LogHistory history)
     {

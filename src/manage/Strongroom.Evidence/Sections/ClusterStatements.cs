@@ -15,10 +15,12 @@ internal static class ClusterStatements
         AuditEntry[] shown = [.. earlier, .. history.InPeriod(Topic.Hsms)];
         return
         [
-            .. state.Hsms.Select(hsm => Hsm(hsm, [.. starts.Where(entry => entry.Log.Hsm == hsm.Place.Hsm).TakeLast(1)])),
+            .. state.Hsms.Select(hsm => Hsm(hsm, LastStartOf(hsm))),
             .. state.Hsms.Any(hsm => hsm.Info?.Mode == "FIPS") ? FipsStatements.OfRuns(shown, starts) : [],
             .. shown.Select(EventStatement.Of),
         ];
+
+        AuditEntry[] LastStartOf(ObservedHsm hsm) => [.. starts.Where(entry => entry.Log.Hsm == hsm.Place.Hsm).TakeLast(1)];
     }
 
     public static IEnumerable<EvidenceStatement> Rules(PresentState state, LogHistory history)

@@ -24,7 +24,8 @@ internal static class EventStatement
         var mechanism = e.Mechanism is { } number ? $" ({StandardNames.OfMechanism(number)})" : "";
         var isDecision = e.Operation is AuditOperation.ApproveRequest or AuditOperation.RejectRequest;
         var owner = e is { Operation: AuditOperation.RegisterApprovalKey, Target: not null } ? $" of {Target(entry)}" : "";
-        var actor = entry.Subject.User.Length > 0 ? $"{(isDecision ? ", sent" : "")} by {User(entry.Subject.Role, entry.Subject.User)}" : "";
+        var sentBy = isDecision ? ", sent by" : " by";
+        var actor = entry.Subject.User is "" ? "" : $"{sentBy} {User(entry.Subject.Role, entry.Subject.User)}";
         var detail = e.Detail.Length > 0 ? $": {DetailOf(e)}" : "";
 
         // An admin's first attempt normally lacks approvals, because it opens the request.
@@ -62,12 +63,16 @@ internal static class EventStatement
     public static string Target(AuditEntry entry) => entry.Event.Target is { } user ? User(user.Role, user.Name) : "an unnamed user";
 
     // Shows a request's operation as its approvers saw it.
-    private static string DetailOf(EventRecord e) =>
-        e.Operation is AuditOperation.OpenRequest or AuditOperation.ApproveRequest
-        && e.Detail.Split(": ", 2) is [var request, var operation]
-        && operation.StartsWith("as ", StringComparison.Ordinal)
-            ? $"{request}: {ApprovalText.OfOperation(operation)}"
-            : e.Detail;
+    private static string DetailOf(EventRecord e)
+    {
+        var isRequest = e.Operation is AuditOperation.OpenRequest or AuditOperation.ApproveRequest;
+        if (!isRequest || e.Detail.Split(": ", 2) is not [var request, var operation])
+        {
+            return e.Detail;
+        }
+
+        return operation.StartsWith("as ", StringComparison.Ordinal) ? $"{request}: {ApprovalText.OfOperation(operation)}" : e.Detail;
+    }
 
     private static string Key(ulong? handle) => handle is { } key ? ClusterKeyList.Reference(key) : "an unnamed key";
 }

@@ -28,7 +28,7 @@ internal static partial class FipsStatements
             NeedsAttention = module is null && starts.Any(start => ModuleOf(start) is not null),
         };
 
-    /// <summary>Returns a sentence with a space in front, or null.</summary>
+    /// <summary>Returns a warning to append, with a leading space, if the setting weakens FIPS mode. Otherwise null.</summary>
     public static string? WeaknessOf(string setting, string value) =>
         (setting, value) is ("strict-fips", "off")
             ? " So the cluster signs SHA-1 hashes that callers computed, and accepts other uses that are not approved."

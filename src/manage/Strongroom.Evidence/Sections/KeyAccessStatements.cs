@@ -9,7 +9,7 @@ internal static class KeyAccessStatements
     public static IEnumerable<EvidenceStatement> Of(PresentState state) =>
         state.KmsRegion is null ? [Unchecked()] : state.KmsAccess.Select(key => key.Value is { } report ? OfReport(key.Key, report) : OfUnread(key.Key));
 
-    // An empty section would say that there are no keys.
+    // Without this warning, the empty section would suggest that there are no keys.
     private static EvidenceStatement Unchecked() =>
         EvidenceStatement.Unchecked(
             "The KMS was not examined, because the command ran without --kms. Its keys are missing here, and among the present keys and the violations."

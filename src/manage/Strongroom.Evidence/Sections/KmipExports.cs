@@ -15,9 +15,9 @@ internal sealed class KmipExports
 
     public void Add(JsonObject call, DateTimeOffset time)
     {
-        var key = ($"{call["requestParameters"]?["clientName"]}", TrueCaller.Of(call), KmsStatements.ResourceOf(call), (string?)call["errorCode"]);
-        var (count, first, last) = _gets.GetValueOrDefault(key, (0, time, time));
-        _gets[key] = (count + 1, time < first ? time : first, time > last ? time : last);
+        var kindOfGet = ($"{call["requestParameters"]?["clientName"]}", TrueCaller.Of(call), KmsStatements.ResourceOf(call), (string?)call["errorCode"]);
+        var (count, first, last) = _gets.GetValueOrDefault(kindOfGet, (0, time, time));
+        _gets[kindOfGet] = (count + 1, time < first ? time : first, time > last ? time : last);
     }
 
     public IEnumerable<EvidenceStatement> Statements()

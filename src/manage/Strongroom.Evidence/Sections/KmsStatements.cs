@@ -22,12 +22,12 @@ internal static class KmsStatements
         bool HasLog(string server) => server == trail!.Server || trail.Logs.Any(log => log.Servers.Contains(server));
 
         // A KMS that is not shared has one log, even if its server was replaced by one with another name.
-        gaps.AddRange(
-            history
-                .KmsServers.Where(server => trail is null || (trail.IsShared && !HasLog(server)))
-                .Order(StringComparer.Ordinal)
-                .Select(server => $"The KMS server {server} has used the cluster, and its trail is not on this machine. Collect evidence there too.")
-        );
+        var serversWithoutTrail = history.KmsServers.Where(server => trail is null || (trail.IsShared && !HasLog(server)));
+        foreach (var server in serversWithoutTrail.Order(StringComparer.Ordinal))
+        {
+            gaps.Add($"The KMS server {server} has used the cluster, and its trail is not on this machine. Collect evidence there too.");
+        }
+
         if (trail is null)
         {
             return [];
@@ -50,7 +50,8 @@ internal static class KmsStatements
         return Array.Find(arns, arn => arn.Contains(":kmip:", StringComparison.Ordinal)) ?? arns.FirstOrDefault();
     }
 
-    // A log from before the signatures may have been emptied or cut. But the HSMs know when the KMS has generated keys.
+    // Describes the first key generation that the HSMs logged at a time that no trail covers, or returns null.
+    // This reveals a trail that was emptied or cut before trails were signed.
     private static string? FindMissingKey(CollectedTrail trail, LogHistory history)
     {
         var requests = trail.Changes.Select(call => (string?)call["requestID"]).ToHashSet();
@@ -71,13 +72,14 @@ internal static class KmsStatements
     internal static EvidenceStatement Of(JsonObject call, AuditEntry[] entries)
     {
         var input = call["requestParameters"] as JsonObject ?? [];
-        var key = ResourceOf(call) ?? $"{input["keyId"] ?? input["userName"] ?? input["roleName"] ?? input["groupName"] ?? input["accessKeyId"]}";
+        var namedInRequest = input["keyId"] ?? input["userName"] ?? input["roleName"] ?? input["groupName"] ?? input["accessKeyId"];
+        var resource = ResourceOf(call) ?? $"{namedInRequest}";
         var client = call["requestParameters"]?["clientName"] is { } name ? $" (KMIP client {name})" : "";
         var detail = input["aliasName"] ?? input["granteePrincipal"] ?? input["grantId"] ?? (call["additionalEventData"] as JsonObject)?["command"];
         var subject = detail is null ? "" : $" ({detail})";
         var error = (string?)call["errorCode"];
         var actor = (string?)call["eventType"] != "AwsServiceEvent" ? $"{TrueCaller.Of(call).FullName} called" : "The KMS itself performed";
-        var forKey = key is "" ? "" : $" for {key}";
+        var forResource = resource is "" ? "" : $" for {resource}";
         var refusal = (error, (string?)call["eventType"]) switch
         {
             (null, _) => "",
@@ -85,7 +87,7 @@ internal static class KmsStatements
             _ => $" The KMS refused it with {error}.",
         };
         return new EvidenceStatement(
-            $"{Period.Text(CollectedTrail.TimeOf(call)!.Value)}: {actor} {(string?)call["eventName"]}{forKey}{subject}{client}.{refusal}",
+            $"{Period.Text(CollectedTrail.TimeOf(call)!.Value)}: {actor} {(string?)call["eventName"]}{forResource}{subject}{client}.{refusal}",
             EvidenceStatement.KmsLogged,
             call,
             entries

@@ -59,26 +59,27 @@ internal sealed partial class LogCoverage(LogHistory history)
 
     private bool EndsWithErasure(CopiedLog log) => log.Report.LastSequence == log.Report.CompleteUpTo?.Sequence && history.Outlines[log.Hsm].EndsWithErasure;
 
-    // Even a log that ends with a stop proves nothing about the time after it: the copy may be older than the next start.
+    // Returns the gap between the log's last signed entry and the HSM's departure, or null if none affects the period.
+    // Even a log that ends with a stop can have this gap, because the copy may be older than the next start.
     private LogGap? MissingEnd(CopiedLog log)
     {
         var signedAt = log.Report.CompleteUpTo?.Time;
-        var end = EndOf(log.Hsm, FirstTimeOf(log.Hsm));
-        var isSignedToEnd = signedAt >= _period.Until || signedAt >= end?.Event.Time;
-        var endsBeforePeriod = (end?.Event.Time ?? signedAt) < _period.Since;
+        var departure = EndOf(log.Hsm, FirstTimeOf(log.Hsm));
+        var isSignedToEnd = signedAt >= _period.Until || signedAt >= departure?.Event.Time;
+        var endsBeforePeriod = (departure?.Event.Time ?? signedAt) < _period.Since;
         if (isSignedToEnd || endsBeforePeriod)
         {
             return null;
         }
 
-        var ends = signedAt is { } time ? $"The signed log of {log.Hsm} ends at {Period.Text(time)}" : $"No entry in the log of {log.Hsm} is signed";
-        var later = end?.Event switch
+        var endText = signedAt is { } time ? $"The signed log of {log.Hsm} ends at {Period.Text(time)}" : $"No entry in the log of {log.Hsm} is signed";
+        var departureText = departure?.Event switch
         {
             null => "and no log shows that the HSM has left the cluster",
             { Operation: AuditOperation.RestoreEnd } restore => $"but the cluster was restored only at {Period.Text(restore.Time)}",
             var removal => $"but the HSM was removed only at {Period.Text(removal.Time)}",
         };
-        return Missing(log.Hsm, GapCause.UnknownEnd, $"{ends}, {later}", signedAt, end?.Event.Time);
+        return Missing(log.Hsm, GapCause.UnknownEnd, $"{endText}, {departureText}", signedAt, departure?.Event.Time);
     }
 
     // Finds members without a log. If no log shows a member's end, it is before the period or inside another gap.
@@ -103,16 +104,16 @@ internal sealed partial class LogCoverage(LogHistory history)
     private IEnumerable<LogGap> UnknownPast()
     {
         var founders = EventsOf(AuditOperation.CreateCluster).Concat(EventsOf(AuditOperation.RestoreEnd)).Select(entry => entry.Log.Hsm);
-        var explained = founders.Concat(EventsOf(AuditOperation.AdmitHsm).Select(HsmNamedIn)).ToHashSet();
+        var withKnownOrigin = founders.Concat(EventsOf(AuditOperation.AdmitHsm).Select(HsmNamedIn)).ToHashSet();
         var since = _period.Since ?? DateTimeOffset.MinValue;
         foreach (var restore in EventsOf(AuditOperation.RestoreEnd).Where(entry => entry.Event.Time >= since))
         {
-            var earlier = history
+            var earlierHsms = history
                 .Logs.Where(log => !log.IsRestoreTest && log.Hsm != restore.Log.Hsm)
                 .Select(log => log.Hsm)
                 .Where(hsm => FirstTimeOf(hsm) < restore.Event.Time)
                 .ToList();
-            if (!earlier.Contains(HsmNamedIn(restore)) || !earlier.TrueForAll(explained.Contains))
+            if (!earlierHsms.Contains(HsmNamedIn(restore)) || !earlierHsms.TrueForAll(withKnownOrigin.Contains))
             {
                 var text = $"The cluster was restored at {Period.Text(restore.Event.Time)}, and logs from before that are missing";
                 yield return Missing(hsm: "", GapCause.Lost, text, since: null, restore.Event.Time);
@@ -125,12 +126,13 @@ internal sealed partial class LogCoverage(LogHistory history)
         Removals().FirstOrDefault(entry => HsmNamedIn(entry) == hsm)
         ?? EventsOf(AuditOperation.RestoreEnd).FirstOrDefault(entry => entry.Log.Hsm != hsm && (began is null || entry.Event.Time >= began));
 
-    // An HSM that "may leave" still serves.
+    // An entry with "may leave" is not a removal, because that HSM still serves.
     private IEnumerable<AuditEntry> Removals() =>
         EventsOf(AuditOperation.WithdrawHsm).Where(entry => !entry.Event.Detail.Contains(" may leave", StringComparison.Ordinal));
 
     private IEnumerable<AuditEntry> EventsOf(AuditOperation operation) => _events.Where(entry => entry.Event.Operation == operation);
 
+    // If copies of logs could not be read, the gap names that as its cause, because they may have the entries.
     private LogGap Missing(string hsm, GapCause cause, string text, DateTimeOffset? since, DateTimeOffset? until) =>
         new(hsm, history.UnreadCopies is null ? cause : GapCause.Unreachable, $"{text}. {history.UnreadCopies ?? Remedy}")
         {
@@ -138,8 +140,8 @@ internal sealed partial class LogCoverage(LogHistory history)
             Until = until ?? DateTimeOffset.MaxValue,
         };
 
-    // A null start, of the range or of the period, means "since the beginning". Comparisons with it are false.
-    private bool Overlaps(DateTimeOffset? from, DateTimeOffset to) => !(from >= _period.Until) && !(to < _period.Since);
+    // A null start, of the range or of the period, means "since the beginning".
+    private bool Overlaps(DateTimeOffset? from, DateTimeOffset to) => (from is null || from < _period.Until) && (_period.Since is null || to >= _period.Since);
 
     private static string HsmNamedIn(AuditEntry entry) => HsmName().Match(entry.Event.Detail).Value;
 

@@ -8,9 +8,7 @@ internal static class LogStatements
     // The HSM reports whole seconds.
     private const int ToleratedSeconds = 1;
 
-    /// <summary>
-    /// Returns the result for each log, and the log's own alarms. Adds the parts of the period that no log covers to <paramref name="gaps"/>.
-    /// </summary>
+    /// <summary>Returns each log's result and alarms. Adds uncovered periods to <paramref name="gaps"/>.</summary>
     public static IEnumerable<EvidenceStatement> Verification(LogHistory history, List<string> gaps)
     {
         var uncovered = new LogCoverage(history).Gaps();

@@ -24,7 +24,8 @@ internal sealed class PresentKeyStatements(PresentState state, LogHistory histor
         foreach (var key in _clusterKeys.Concat(state.KmsKeys))
         {
             var days = (state.Time - key.MaterialSince)?.Days;
-            var rule = key.Owner is null ? rules.OfAccount(key.Scope) : rules.OfCluster(key.Scope);
+            var isKmsKey = key.Owner is null;
+            var rule = isKmsKey ? rules.OfAccount(key.Scope) : rules.OfCluster(key.Scope);
             var isExempt = key.IsRetired || rule?.Except.Contains(key.Id) == true;
             var limit = isExempt ? null : rule?.RotateWithinDays;
             var facts = Facts(key);

@@ -13,7 +13,7 @@ internal static class ReportBuilder
         var roots = state.Hsms.Where(hsm => hsm.Info is not null).ToDictionary(hsm => hsm.Place.Hsm, hsm => hsm.Info!.Value.RootOfTrust);
         EvidenceStatement[] calls = [.. KmsStatements.Calls(machine?.Trail, history, gaps)];
 
-        // An empty section would say that nothing has happened.
+        // Without this warning, an empty section would suggest that nothing has happened.
         EvidenceStatement[] unread = machine is null ? [EvidenceStatement.Unchecked("This was not examined, because no machine has sent its part.")] : [];
         var lacksRules = ReferenceEquals(rules, KeyRuleFile.None) && machine is null;
         EvidenceStatement[] health = [.. MachineStatement.Open(machine?.Health)];

@@ -61,16 +61,16 @@ internal static partial class RootOfTrustStatements
                 );
             }
 
-            if (RootOfTrustFiles.SetOf(folder) is { } set && RootOfTrustFiles.HoldersOf(folder) is { } shares)
+            if (RootOfTrustFiles.SetOf(folder) is { } shareSet && RootOfTrustFiles.HoldersOf(folder) is { } shares)
             {
                 var (holders, threshold) = shares;
                 yield return new EvidenceStatement(
-                    $"Any {threshold} of these holders of set {set} can open {hsm} and its backups: {string.Join(", ", holders)}.",
+                    $"Any {threshold} of these holders of set {shareSet} can open {hsm} and its backups: {string.Join(", ", holders)}.",
                     EvidenceStatement.Observed,
                     new JsonObject
                     {
                         ["hsm"] = hsm,
-                        ["share_set"] = set,
+                        ["share_set"] = shareSet,
                         ["threshold"] = threshold,
                         ["holders"] = new JsonArray([.. holders.Select(name => JsonValue.Create(name))]),
                     }
@@ -79,7 +79,8 @@ internal static partial class RootOfTrustStatements
         }
     }
 
-    // Starts of earlier releases name no root of trust. Then the next change or the present state shows which one it was.
+    // Lists an HSM's roots of trust, oldest first. Starts of earlier releases name no root of trust.
+    // The next change or the present state then shows which one it was.
     private static List<Use> ReadTimeline(IEnumerable<AuditEntry> entries, DateTimeOffset began, string? presentRoot, DateTimeOffset now)
     {
         var uses = new List<Use>();
@@ -106,6 +107,7 @@ internal static partial class RootOfTrustStatements
 
         return uses.Count > 0 ? uses : [new Use(Root: null, began, Entry: null, IsConfirmed: false)];
 
+        // Records that the HSM had this root at the entry's time, or now if the entry is null.
         void Confirm(string root, AuditEntry? entry)
         {
             // A change is logged before it is made. Logs of earlier releases also contain changes that were then refused.

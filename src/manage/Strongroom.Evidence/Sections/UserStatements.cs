@@ -75,7 +75,7 @@ internal static class UserStatements
 
     private static EvidenceStatement Of(Tenure tenure)
     {
-        var (user, creation, deletion, now) = tenure;
+        var (user, creation, deletion, presentUser) = tenure;
         var role = StandardNames.OfRole(user.Role);
         return new EvidenceStatement(
             Describe(tenure, role),
@@ -86,16 +86,16 @@ internal static class UserStatements
                 ["role"] = role,
                 ["from"] = Period.Iso(creation?.Event.Time),
                 ["to"] = Period.Iso(deletion?.Event.Time),
-                ["exists"] = now is not null,
-                ["second_factor"] = now?.MultiFactor,
-                ["approves"] = now?.Approves,
-                ["locked"] = now?.Locked,
+                ["exists"] = presentUser is not null,
+                ["second_factor"] = presentUser?.MultiFactor,
+                ["approves"] = presentUser?.Approves,
+                ["locked"] = presentUser?.Locked,
             },
             [.. new[] { creation, deletion }.OfType<AuditEntry>()]
         )
         {
             // A locked user needs attention, and so does one that is gone without a logged deletion.
-            NeedsAttention = now?.Locked ?? deletion is null,
+            NeedsAttention = presentUser?.Locked ?? (deletion is null),
         };
     }
 

@@ -20,6 +20,7 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
     private X509Certificate2? _certificate;
     private SslStream? _tls;
 
+    /// <summary>The protocol version without its dot: 14 is KMIP 1.4.</summary>
     public int Version { get; private set; } = 14;
 
     /// <summary>Chooses the newest version 1.x that the server speaks.</summary>
@@ -68,14 +69,14 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
 
     private async Task<byte[]> ExchangeAsync(ReadOnlyMemory<byte> request, KmipBatch secrets)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(AnswerWithin);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        timeout.CancelAfter(AnswerWithin);
         try
         {
-            var tls = _tls ?? await ConnectAsync(limit.Token);
+            var tls = _tls ?? await ConnectAsync(timeout.Token);
             var head = new byte[TtlvCodec.HeadSize];
-            await tls.WriteAsync(request, limit.Token);
-            await tls.ReadExactlyAsync(head, limit.Token);
+            await tls.WriteAsync(request, timeout.Token);
+            await tls.ReadExactlyAsync(head, timeout.Token);
             var length = BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(4));
             if (length is < 0 or > TtlvCodec.MaxResponseSize - TtlvCodec.HeadSize)
             {
@@ -84,7 +85,7 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
 
             var response = secrets.NewSecret(head.Length + length);
             head.CopyTo(response, 0);
-            await tls.ReadExactlyAsync(response.AsMemory(head.Length), limit.Token);
+            await tls.ReadExactlyAsync(response.AsMemory(head.Length), timeout.Token);
             return response;
         }
         catch (Exception failed)
@@ -92,7 +93,7 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
                 && !cancel.IsCancellationRequested
             )
         {
-            var cause = limit.IsCancellationRequested ? "it does not answer." : failed.GetBaseException().Message;
+            var cause = timeout.IsCancellationRequested ? "it does not answer." : failed.GetBaseException().Message;
             throw new RefusalException(
                 $"The connection to {address.Server} has failed: {cause}",
                 $"Check the address, and ca.crt and client.pem in {address.Folder}.",
@@ -101,7 +102,7 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
         }
     }
 
-    private async Task<SslStream> ConnectAsync(CancellationToken limit)
+    private async Task<SslStream> ConnectAsync(CancellationToken timeout)
     {
         if (!Uri.TryCreate($"kmip://{address.Server}", UriKind.Absolute, out var server) || server is not { PathAndQuery: "/", Host.Length: > 0 })
         {
@@ -119,6 +120,7 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
             CertificateChainPolicy = PrivateCa.Policy(SavedText.ReadPemFile(Path.Combine(address.Folder, "ca.crt")), offline: true),
         };
         var port = server.Port < 0 ? KmipSetup.DefaultPort : server.Port;
-        return _tls = await new Outgoing { ReadTls = () => options }.ConnectTlsAsync(new(server.IdnHost, port), limit);
+        _tls = await new Outgoing { ReadTls = () => options }.ConnectTlsAsync(new(server.IdnHost, port), timeout);
+        return _tls;
     }
 }

@@ -70,7 +70,7 @@ public sealed class KmipMigration
     private static bool HasSameBytes(Ttlv original, Ttlv copy) =>
         BytesIn(original).SequenceEqual(BytesIn(copy), EqualityComparer<ReadOnlyMemory<byte>>.Create((left, right) => left.Span.SequenceEqual(right.Span)));
 
-    // A server can return fewer objects than it was asked for, so only an empty page ends the list.
+    // Lists the source's ids. Only an empty page ends the list, because a server can return short pages.
     private async Task<List<string>> ListAsync()
     {
         var ids = new List<string>();
@@ -193,19 +193,23 @@ public sealed class KmipMigration
             return MoveResult.Failed("the target has another object with this identifier");
         }
 
-        // Get Attributes without names omits some attributes, and Get changes Fresh.
+        return await CompareAttributesAsync(id, attributes, isNew ? MoveOutcome.Moved : MoveOutcome.Present, secrets);
+    }
+
+    private async Task<MoveResult> CompareAttributesAsync(Ttlv id, AttributeSet attributes, MoveOutcome outcome, KmipBatch secrets)
+    {
         var (copyAttributes, _) = await ReadAttributesAsync(_target, id, secrets);
         if (!copyAttributes.Names.ToHashSet().SetEquals(attributes.Names))
         {
             return MoveResult.Failed("the copy has other names, so a search by name would find another key. Correct them with `strongroom kmip object rename`");
         }
 
+        // Some attributes are not compared: Get Attributes without names omits them, and Get changes Fresh.
         var compared = attributes.All.Where(attribute =>
             attribute.Value.Tag == State || !(attribute.IsOfServer || attribute.Value.Tag is Fresh or Sensitive or Extractable or OriginalCreationDate)
         );
         var notInCopy = compared.Where(attribute => !copyAttributes.All.Any(other => other.Name == attribute.Name && other.Value.Includes(attribute.Value)));
         string[] differing = [.. notInCopy.Select(attribute => attribute.Name).Distinct()];
-        var outcome = isNew ? MoveOutcome.Moved : MoveOutcome.Present;
         return differing is []
             ? new(outcome, "same identifier, bytes and attributes")
             : new(outcome, $"same bytes, but these attributes differ: {string.Join(", ", differing)}", NeedsOriginal: true);

@@ -92,7 +92,7 @@ internal sealed class Counterparts
 
     public bool IsWaiting(string id) => _waiting.Contains(id);
 
-    /// <summary>Returns a sign that an earlier copy was withdrawn, or null. A new copy would undo that.</summary>
+    /// <summary>Returns why an earlier copy seems to be withdrawn on purpose, or null. A new copy would undo that.</summary>
     /// <param name="likelyIds">The original's id, and the ids that its aliases name in the target.</param>
     public string? WithdrawalOf(string originalArn, IEnumerable<string> likelyIds)
     {

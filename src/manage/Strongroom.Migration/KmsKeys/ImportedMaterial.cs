@@ -13,7 +13,9 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
     private const int MaxSize = 16 << 10;
     private readonly byte[] _challenge = Challenge.Create();
 
-    public bool LacksFile => IsImported && (folder is null || new FileInfo(FilePath) is not { Exists: true, Length: > 0 and <= MaxSize });
+    public bool LacksFile => IsImported && !HasUsableFile;
+
+    private bool HasUsableFile => folder is not null && new FileInfo(FilePath) is { Exists: true, Length: > 0 and <= MaxSize };
 
     private bool IsImported => key.Field("Origin") == Imported;
 
@@ -23,6 +25,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
 
     private bool IsSecretKey => SpecOf(key) == Symmetric || key.Field("KeyUsage") == "GENERATE_VERIFY_MAC";
 
+    /// <summary>Returns KeySpec, or else its deprecated form CustomerMasterKeySpec, or else the default.</summary>
     public static string SpecOf(JsonObject key) => new[] { key.Field("KeySpec"), key.Field("CustomerMasterKeySpec"), Symmetric }.First(spec => spec.Length > 0);
 
     /// <summary>Returns why the file must not be imported, or null. A key never accepts other material later, so this runs before the key is created.</summary>
@@ -54,7 +57,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
     /// <param name="copy">The counterpart's metadata. Null in a dry run, if the counterpart does not exist.</param>
     public async Task<MoveResult> MoveAsync(JsonObject? copy, bool isDryRun)
     {
-        var place = copy is null ? "" : DescribeArn(copy);
+        var arnNote = copy is null ? "" : DescribeArn(copy);
         if (!IsImported)
         {
             var nextStep = key.Field("KeyUsage") switch
@@ -63,13 +66,13 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
                 "GENERATE_VERIFY_MAC" => "compute its MACs again",
                 _ => "certify or distribute the new public key",
             };
-            return new(MoveOutcome.Replaced, $"{place}its material can't leave the KMS; {nextStep}");
+            return new(MoveOutcome.Replaced, $"{arnNote}its material can't leave the KMS; {nextStep}");
         }
 
         var isMissing = IsMissingIn(copy);
         if (isMissing && LacksFile)
         {
-            return MoveResult.Stays($"{place}its material was imported; give --material a folder with {FileName}");
+            return MoveResult.Stays($"{arnNote}its material was imported; give --material a folder with {FileName}");
         }
 
         if (isAwaited && !isDryRun)
@@ -85,7 +88,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
         var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;
         if (WhyIncomparable(copy) is { } reason)
         {
-            return new(outcome, $"{place}not verified, because {reason}", NeedsOriginal: true);
+            return new(outcome, $"{arnNote}not verified, because {reason}", NeedsOriginal: true);
         }
 
         if (isMissing && isDryRun)
@@ -95,12 +98,11 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
 
         if (await VerifyAsync(copy!, isDryRun))
         {
-            return new(outcome, $"{place}verified by {(IsSecretKey ? "a MAC" : "its public key")}");
+            return new(outcome, $"{arnNote}verified by {(IsSecretKey ? "a MAC" : "its public key")}");
         }
 
-        return MoveResult.Failed(
-            $"{place}the copy has other material{(isDryRun ? "" : ", so it was disabled")}; schedule its deletion, correct {FileName}, and add --loosen"
-        );
+        var disabledNote = isDryRun ? "" : ", so it was disabled";
+        return MoveResult.Failed($"{arnNote}the copy has other material{disabledNote}; schedule its deletion, correct {FileName}, and add --loosen");
     }
 
     private static bool IsMissingIn(JsonObject? copy) => copy is null || copy.Field("KeyState") == "PendingImport";

@@ -58,6 +58,7 @@ internal sealed class KeyAttachments(
 
     private static string NameOf(JsonObject key, JsonObject grant) => $"{key.Field("KeyId")} to {grant.Field("GranteePrincipal")}";
 
+    // Returns the members that define a grant. Its operations are sorted, so that equal grants compare as equal.
     private static JsonObject TermsOf(JsonObject grant)
     {
         var terms = grant.Pick("Name", "GranteePrincipal", "RetiringPrincipal", "Constraints");
@@ -95,7 +96,8 @@ internal sealed class KeyAttachments(
 
         if (!mayLoosen)
         {
-            return Loosening.Refuse(currentKeyId is null ? "only the source has this alias" : $"in the target, it names the key {currentKeyId}", "copies it");
+            var difference = currentKeyId is null ? "only the source has this alias" : $"in the target, it names the key {currentKeyId}";
+            return Loosening.Refuse(difference, "copies it");
         }
 
         return await ChangeAsync(() => target.CallAsync(currentKeyId is null ? "CreateAlias" : "UpdateAlias", request));

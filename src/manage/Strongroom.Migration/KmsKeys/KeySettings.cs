@@ -34,6 +34,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
         await ApplyAsync("policy", () => ComparePolicyAsync(bypassesLockoutCheck));
     }
 
+    // Applies and reports the change that compare returns. It returns null if the copy needs no change.
     private async Task ApplyAsync(string name, Func<Task<Change?>> compare)
     {
         try
@@ -75,7 +76,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
         var wanted = key.Field("Description") + markToKeep;
         var request = new JsonObject { ["Description"] = wanted };
         Task<JsonObject> UpdateAsync() => target.CallAsync("UpdateKeyDescription", copyId, request);
-        return wanted == actual ? null : new("the descriptions differ", CanLoosen: false, UpdateAsync);
+        return wanted == actual ? null : new Change("the descriptions differ", CanLoosen: false, UpdateAsync);
     }
 
     // Enabling can loosen access; disabling can't. An original without material counts as disabled.

@@ -43,6 +43,7 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
     private static (string Spec, string Usage, bool IsImported) KindOf(JsonObject key) =>
         (ImportedMaterial.SpecOf(key), key.Field("KeyUsage"), key.Field("Origin") == ImportedMaterial.Imported);
 
+    // Returns why the key can't be migrated, or null if it can.
     private static MoveResult? ObstacleOf(JsonObject key, JsonObject? copy)
     {
         if (key.Field("KeyManager") == "AWS")

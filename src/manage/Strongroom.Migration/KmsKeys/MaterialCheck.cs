@@ -65,9 +65,12 @@ internal static class MaterialCheck
         return key.PublicKey;
     }
 
-    // Reads only the form with the seed (RFC 9881, section 6).
-    private static byte[]? MlDsaPublicKey(MLDsaParameters parameters, byte[] pkcs8) =>
-        Pkcs8PrivateKeyInfo.Decode(pkcs8, out _, skipCopy: true).PrivateKeyBytes.Span is [0x80, 32, .. { Length: 32 } seed]
+    // Returns null unless the private key is encoded as a seed (RFC 9881, section 6).
+    private static byte[]? MlDsaPublicKey(MLDsaParameters parameters, byte[] pkcs8)
+    {
+        var privateKey = Pkcs8PrivateKeyInfo.Decode(pkcs8, out _, skipCopy: true).PrivateKeyBytes.Span;
+        return privateKey is [0x80, 32, .. { Length: 32 } seed] // the tag [0], the length, and the seed
             ? MLDsaPrivateKeyParameters.FromSeed(parameters, seed.ToArray()).GetPublicKeyEncoded()
             : null;
+    }
 }

@@ -9,7 +9,7 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
     public const string Bypass = "BypassPolicyLockoutSafetyCheck";
     private readonly KmsConnection _connection = new(access, time);
 
-    /// <summary>The KMS generates such a key for each import, which takes most of the time.</summary>
+    /// <summary>The spec of the wrapping key. Generating that key takes most of an import's time.</summary>
     public string WrappingSpec { get; init; } = "RSA_3072";
 
     public Task<JsonObject> CallAsync(string operation, JsonObject input) => _connection.CallJsonAsync(operation, input, cancel);
@@ -49,8 +49,8 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
 
     /// <summary>Wraps material for a key whose origin is EXTERNAL, and imports it.</summary>
     /// <param name="material">The bytes of a secret key, or a private key in PKCS#8.</param>
-    /// <param name="expiry">Contains ValidTo, or nothing.</param>
-    public async Task ImportAsync(string key, byte[] material, bool isSecretKey, JsonObject expiry)
+    /// <param name="request">Contains ValidTo, or nothing. This method adds the other members.</param>
+    public async Task ImportAsync(string key, byte[] material, bool isSecretKey, JsonObject request)
     {
         var wrapping = new JsonObject
         {
@@ -61,10 +61,10 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
         using var recipient = RSA.Create();
         recipient.ImportSubjectPublicKeyInfo(Convert.FromBase64String(parameters.Field("PublicKey")), out _);
         var wrapped = isSecretKey ? recipient.Encrypt(material, RSAEncryptionPadding.OaepSHA256) : RsaAesWrapping.Wrap(recipient, material);
-        expiry["ExpirationModel"] = expiry.Count > 0 ? "KEY_MATERIAL_EXPIRES" : "KEY_MATERIAL_DOES_NOT_EXPIRE";
-        expiry["ImportToken"] = parameters.Field("ImportToken");
-        expiry["EncryptedKeyMaterial"] = Convert.ToBase64String(wrapped);
-        await CallAsync("ImportKeyMaterial", key, expiry);
+        request["ExpirationModel"] = request.Count > 0 ? "KEY_MATERIAL_EXPIRES" : "KEY_MATERIAL_DOES_NOT_EXPIRE";
+        request["ImportToken"] = parameters.Field("ImportToken");
+        request["EncryptedKeyMaterial"] = Convert.ToBase64String(wrapped);
+        await CallAsync("ImportKeyMaterial", key, request);
     }
 
     /// <summary>Returns a key's metadata. moto leaves out the usage if the key was created without one.</summary>

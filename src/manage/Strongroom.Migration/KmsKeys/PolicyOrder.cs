@@ -10,7 +10,12 @@ internal static class PolicyOrder
     {
         try
         {
-            return policy == limit || (JsonNode.Parse(policy) is JsonObject inner && JsonNode.Parse(limit) is JsonObject outer && IsWithin(inner, outer));
+            if (policy == limit)
+            {
+                return true;
+            }
+
+            return JsonNode.Parse(policy) is JsonObject inner && JsonNode.Parse(limit) is JsonObject outer && IsWithin(inner, outer);
         }
         catch (Exception unreadable) when (unreadable is JsonException or ArgumentException)
         {

@@ -50,7 +50,7 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
             : throw new FormatException("it has neither a list BackingKeys nor a PrivateKeyPem");
     }
 
-    // Forks of local-kms for Ethereum have PrivateKeyHex, the secret of a secp256k1 key.
+    // Returns the private key in PEM, or "". Ethereum forks of local-kms have a secp256k1 secret in PrivateKeyHex.
     private static string PemOf(JsonObject material)
     {
         if (material["PrivateKeyPem"] is not null || material.Field("PrivateKeyHex") is not { Length: > 0 } secret)

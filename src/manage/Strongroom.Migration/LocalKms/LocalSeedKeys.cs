@@ -25,7 +25,12 @@ internal static class LocalSeedKeys
     {
         try
         {
-            var key = entry.Id is not "" ? LocalKey.Read(entry) : throw new FormatException("it has no KeyId");
+            if (entry.Id is "")
+            {
+                throw new FormatException("it has no KeyId");
+            }
+
+            var key = LocalKey.Read(entry);
             var spec = key?.Spec ?? MetadataText("KeySpec") ?? ImportedMaterial.Symmetric;
             var origin = MetadataText("Origin") ?? "AWS_KMS";
             var isSymmetric = spec == ImportedMaterial.Symmetric;

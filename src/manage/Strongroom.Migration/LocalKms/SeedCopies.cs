@@ -64,7 +64,9 @@ internal sealed partial class SeedCopies(MigrationKms kms, MigrationReport repor
         }
 
         request["Tags"] = new JsonArray(new JsonObject { ["TagKey"] = Counterparts.OriginTag, ["TagValue"] = OriginOf(entry.Id) });
-        return _newIds[entry.Id] = (await kms.CreateKeyAsync(request, id: null, loosens)).Field("KeyId");
+        var created = await kms.CreateKeyAsync(request, id: null, loosens);
+        _newIds[entry.Id] = created.Field("KeyId");
+        return _newIds[entry.Id];
     }
 
     // examples/from-aws-kms/reencrypt reads this form too.

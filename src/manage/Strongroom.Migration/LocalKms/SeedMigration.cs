@@ -30,16 +30,7 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
             if (result.Outcome is MoveOutcome.Moved or MoveOutcome.Present)
             {
                 usableIds.Add(entry.Id);
-                if (!SeedCopies.KeepsId(entry.Id))
-                {
-                    var change = $"its id is not a UUID in lower case, so programs must use an alias or the new id {_copies.IdOf(entry.Id)}".TrimEnd();
-                    result = result with { Detail = result.Detail is "" ? change : $"{result.Detail}; {change}" };
-                }
-
-                if (entry.Entry["NextKeyRotation"] is not null)
-                {
-                    result = result with { Detail = $"{result.Detail}; imported keys do not rotate automatically" };
-                }
+                result = result with { Detail = AppendCaveats(result.Detail, entry) };
             }
 
             report.Add("key", entry.Id, result);
@@ -71,6 +62,17 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
         {
             return MoveResult.Failed(refused.Message);
         }
+    }
+
+    private string AppendCaveats(string detail, SeedEntry entry)
+    {
+        if (!SeedCopies.KeepsId(entry.Id))
+        {
+            var change = $"its id is not a UUID in lower case, so programs must use an alias or the new id {_copies.IdOf(entry.Id)}".TrimEnd();
+            detail = detail is "" ? change : $"{detail}; {change}";
+        }
+
+        return entry.Entry["NextKeyRotation"] is null ? detail : $"{detail}; imported keys do not rotate automatically";
     }
 
     private async Task<MoveResult> MoveAliasAsync(string name, string id, string? currentKeyId)

@@ -93,6 +93,7 @@ internal sealed class YamlTree(IParser parser)
             }
         }
 
+        // Merged members come last, so that the mapping's own members take precedence.
         foreach (var (name, value) in merged.SelectMany(mapping => mapping))
         {
             members.TryAdd(name, value?.DeepClone());
@@ -101,6 +102,7 @@ internal sealed class YamlTree(IParser parser)
         return members;
     }
 
+    // Counts a node and its children against the limits for size and depth.
     private void AddToSize(JsonNode? node, int depth, Mark place)
     {
         _size += SizeOfNode + (node is JsonValue text ? text.GetValue<string>().Length : 0);

@@ -104,16 +104,16 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
             : (await session.GenerateKeyPairAsync(mechanism, [.. PublicTemplate(), .. size], template, cancel)).PrivateHandle;
     }
 
-    // The HSM reads PKCS#8 only when it unwraps a key.
+    // Imports through a temporary AES key, because the HSM reads PKCS#8 only when it unwraps a key.
     private async Task<ulong> ImportAsync(byte[] material, WireAttribute[] template)
     {
         using var aes = Aes.Create();
-        var transport = await session.CreateObjectAsync(
+        var transportKey = await session.CreateObjectAsync(
             [Number(Cka.Class, Cko.SecretKey), Number(Cka.KeyType, Ckk.Aes), new(Cka.Value, aes.Key), Flag(Cka.Unwrap)],
             cancel
         );
-        var handle = await session.UnwrapKeyAsync(new(Ckm.AesKeyWrapKwp, 0), transport, aes.EncryptKeyWrapPadded(material), template, cancel);
-        await session.DestroyObjectAsync(transport, cancel);
+        var handle = await session.UnwrapKeyAsync(new(Ckm.AesKeyWrapKwp, 0), transportKey, aes.EncryptKeyWrapPadded(material), template, cancel);
+        await session.DestroyObjectAsync(transportKey, cancel);
         return handle;
     }
 

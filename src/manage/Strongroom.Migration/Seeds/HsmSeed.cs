@@ -33,6 +33,7 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
         }
     }
 
+    /// <summary>Creates the missing users and keys. With checkOnly, it only compares those that exist.</summary>
     public async Task ApplyAsync(
         string path,
         Func<Task<HsmClient>> connect,
@@ -121,14 +122,14 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
             return $"the user {invalidUser} needs a name of up to 31 letters, digits and _, and a password of 8 to 32 bytes without a colon";
         }
 
-        if (users.GroupBy(user => user.Name, Names).FirstOrDefault(group => group.Count() > 1) is { } name)
+        if (users.GroupBy(user => user.Name, Names).FirstOrDefault(group => group.Count() > 1) is { } sameName)
         {
-            return $"two users have the name {name.Key}";
+            return $"two users have the name {sameName.Key}";
         }
 
-        if (keys.GroupBy(key => (key.Owner, key.Label)).FirstOrDefault(group => group.Count() > 1) is { } label)
+        if (keys.GroupBy(key => (key.Owner, key.Label)).FirstOrDefault(group => group.Count() > 1) is { } sameLabel)
         {
-            return $"two keys of one owner have the label {label.Key.Label}";
+            return $"two keys of one owner have the label {sameLabel.Key.Label}";
         }
 
         return keys.Select(key => key.FindFault()).FirstOrDefault(fault => fault is not null);

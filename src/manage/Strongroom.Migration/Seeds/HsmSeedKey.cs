@@ -75,7 +75,8 @@ internal sealed record HsmSeedKey(
         }
 
         // All possible uses apply to a secret key. A pair divides them between its two keys.
-        bool Applies(string use) => SecretLength is not null || (use is "encrypt" or "verify" or "wrap") == publicKey;
+        static bool IsPublicUse(string use) => use is "encrypt" or "verify" or "wrap";
+        bool Applies(string use) => SecretLength is not null || IsPublicUse(use) == publicKey;
         return PossibleUses.Where(Applies).Select(use => (UseNames[use], Uses.Contains(use)));
     }
 
@@ -99,7 +100,7 @@ internal sealed record HsmSeedKey(
                 throw new FormatException($"\"spec\" must be one of {string.Join(", ", Specs)}");
             }
 
-            CryptographicOperations.ZeroMemory(Read()); // Read throws if the material is not valid.
+            CryptographicOperations.ZeroMemory(Read()); // Throws if the material is not valid.
             if (Uses?.Except(PossibleUses).Any() == true)
             {
                 throw new FormatException($"\"uses\" can have only {string.Join(", ", PossibleUses)}");

@@ -41,10 +41,11 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
     }
 
     // Returns the user admin if it has an enabled access key. Only the first account's admin counts.
-    private static User? Admin(IdentityRecord all, string account) =>
-        account != all.Accounts[0]
-            ? null
-            : Array.Find(all.Users, user => user.Account == account && user is { Name: EndpointFiles.Administrator, Keys: [{ IsDisabled: false }, ..] });
+    private static User? Admin(IdentityRecord all, string account)
+    {
+        static bool IsUsableAdmin(User user) => user is { Name: EndpointFiles.Administrator, Keys: [{ IsDisabled: false }, ..] };
+        return account == all.Accounts[0] ? Array.Find(all.Users, user => user.Account == account && IsUsableAdmin(user)) : null;
+    }
 
     private static IdentityRecord WithoutTemporaryUsers(IdentityRecord all) =>
         all.Users.Where(user => user.Name == TemporaryUser).Aggregate(all, IdentityChanges.WithoutUser);
@@ -57,6 +58,7 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
         return all.WithKey(all.Find(account, TemporaryUser), UniqueId.AccessKey(now));
     }
 
+    // Adds the accounts that the seed's keys and roles name, unless they exist.
     private IdentityRecord WithAccounts(IdentityRecord all) =>
         keys.Select(key => key.Account)
             .Concat(roles.Select(role => role.Account))

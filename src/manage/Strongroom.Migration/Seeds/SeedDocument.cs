@@ -17,7 +17,7 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
     public static SeedDocument Parse(string text)
     {
         var document = Read(text);
-        var needsKmsKeys = document is { Hsm: null, Roles: null }; // Without them, the file would be empty.
+        var needsKmsKeys = document is { Hsm: null, Roles: null }; // A file without any section is refused.
         if (document.Keys is [_, ..] || needsKmsKeys)
         {
             new SeedFile(document.Keys ?? []).Check();
@@ -36,7 +36,7 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
 
     private static SeedDocument Read(string text)
     {
-        var isJson = text.AsSpan().TrimStart() is ['{' or '/', ..];
+        var isJson = text.AsSpan().TrimStart() is ['{' or '/', ..]; // A slash begins a comment.
         try
         {
             var tree = (isJson ? SavedJson.ParseNode(text) : YamlTree.Parse(text)) as JsonObject ?? [];
@@ -82,9 +82,10 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
         var lists = new[] { tree["keys"], tree["roles"] }.OfType<JsonArray>();
         foreach (var entry in lists.SelectMany(list => list.OfType<JsonObject>()))
         {
-            if (entry.FirstOrDefault(member => member is { Key: "policy" or "trust", Value: null }).Key is { } empty)
+            var emptyMember = entry.FirstOrDefault(member => member is { Key: "policy" or "trust", Value: null }).Key;
+            if (emptyMember is not null)
             {
-                throw new FormatException($"'{entry["name"] ?? entry["id"]}': its {empty} is empty. To use the default, remove that member");
+                throw new FormatException($"'{entry["name"] ?? entry["id"]}': its {emptyMember} is empty. To use the default, remove that member");
             }
         }
     }

@@ -19,10 +19,10 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
 
     public async Task RunAsync(KeyFileReader contents)
     {
-        var keys = contents.Keys.ToLookup(key => Convert.ToHexString(key.PublicKey));
-        if (options.Label is not null && keys.Count != 1)
+        var keysByHex = contents.Keys.ToLookup(key => Convert.ToHexString(key.PublicKey));
+        if (options.Label is not null && keysByHex.Count != 1)
         {
-            throw new RefusalException($"--label needs exactly one private key, and {keys.Count} were read.", "For several keys, use --label-prefix.");
+            throw new RefusalException($"--label needs exactly one private key, and {keysByHex.Count} were read.", "For several keys, use --label-prefix.");
         }
 
         foreach (var key in report.Track(contents.Keys))
@@ -32,10 +32,11 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
             report.Add($"{key.Kind} private key", label, result);
         }
 
+        // A certificate takes the names of its key, which comes from this run or from an earlier one.
         foreach (var certificate in contents.Certificates.DistinctBy(certificate => certificate.GetCertHashString(HashAlgorithmName.SHA256)))
         {
             var publicKey = FileKey.PublicKeyOf(certificate, contents.Keys);
-            var key = keys[Convert.ToHexString(publicKey)].FirstOrDefault();
+            var key = keysByHex[Convert.ToHexString(publicKey)].FirstOrDefault();
             var isKeyMoved = _movedKeys.TryGetValue(Convert.ToHexString(publicKey), out var namesOfMovedKey);
             string OwnLabel() => key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false);
             var knownNames = isKeyMoved ? namesOfMovedKey : await FindNamesAsync(publicKey);
@@ -83,10 +84,8 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
 
         using var clearKey = key.ToClearKey();
         var importer = new KeyImporter(_target, clearKey);
-        var wanted = TokenTarget.TemplateOf(
-            options.ForbidsExport ? new ObjectAttributes().Set(Extractable, false) : new(),
-            UsesOf(key).Allow(Token).Set(Label, label).Set(Id, id)
-        );
+        var required = options.ForbidsExport ? new ObjectAttributes().Set(Extractable, false) : new();
+        var wanted = TokenTarget.TemplateOf(required, defaults: UsesOf(key).Allow(Token).Set(Label, label).Set(Id, id));
         var existing = await importer.FindAsync(wanted);
         if (existing is null && !TryReserveLabel(label))
         {
@@ -153,12 +152,12 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
     }
 
     // Sets the id of a key and its public keys. `key import` sets none, but Java finds a certificate only by it.
-    private bool TryGiveId(TokenObject key, byte[] id) =>
-        token
-            .Find(ObjectAttributes.Of(Ck.Class.PublicKey).Allow(Token).Set(Id, []).Copy(key.Attributes, Modulus, EcPoint))
-            .Where(_target.IsOwned)
-            .Prepend(key.Handle)
-            .All(handle => token.TrySet(handle, new ObjectAttributes().Set(Id, id)));
+    private bool TryGiveId(TokenObject key, byte[] id)
+    {
+        var withoutId = ObjectAttributes.Of(Ck.Class.PublicKey).Allow(Token).Set(Id, []).Copy(key.Attributes, Modulus, EcPoint);
+        var publicKeys = token.Find(withoutId).Where(_target.IsOwned);
+        return publicKeys.Prepend(key.Handle).All(handle => token.TrySet(handle, new ObjectAttributes().Set(Id, id)));
+    }
 
     private string LabelOf(ulong handle) => Encoding.UTF8.GetString(token.Read(handle, Label)[Label]);
 

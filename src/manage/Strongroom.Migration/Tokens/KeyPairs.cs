@@ -12,6 +12,7 @@ internal sealed class KeyPairs
     // Each key is listed under its id and its label: once with its public value, and once with null for "any value".
     private readonly Dictionary<(Ck.Attribute, string, string?), List<PrivateKey>> _byName = [];
 
+    /// <summary>Records a private key after its migration, so that its public key and certificates can find it.</summary>
     /// <param name="copy">The key's copy, or null. Strongroom's private EC keys show their public point. Those of other tokens usually don't.</param>
     /// <param name="obstacle">Why the key's public key and certificates must stay, or null.</param>
     public void Add(ObjectAttributes key, ObjectAttributes? copy, string? obstacle)

@@ -6,16 +6,18 @@ namespace Strongroom.Migration.Tokens;
 internal static class KeyReplacement
 {
     /// <summary>Returns what the owner must do before the old token can be retired.</summary>
-    public static string Duties(ObjectAttributes key) =>
-        string.Join(
-            ", ",
-            new[]
-            {
-                key.Is(Decrypt) || key.Is(Unwrap) || key.Is(Derive) || key.Is(Decapsulate) ? "re-encrypt its data" : null,
-                key.Class == Ck.Class.PrivateKey ? "certify or distribute the new public key" : null,
-                key.Class == Ck.Class.SecretKey && (key.Is(Sign) || key.Is(Verify)) ? "compute its MACs again" : null,
-            }.OfType<string>()
-        );
+    public static string Duties(ObjectAttributes key)
+    {
+        var protectsData = key.Is(Decrypt) || key.Is(Unwrap) || key.Is(Derive) || key.Is(Decapsulate);
+        var computesMacs = key.Class == Ck.Class.SecretKey && (key.Is(Sign) || key.Is(Verify));
+        string?[] steps =
+        [
+            protectsData ? "re-encrypt its data" : null,
+            key.Class == Ck.Class.PrivateKey ? "certify or distribute the new public key" : null,
+            computesMacs ? "compute its MACs again" : null,
+        ];
+        return string.Join(", ", steps.OfType<string>());
+    }
 
     public static bool IsPossible(ObjectAttributes key) => GeneratorOf(key.KeyType) is not null && !KeyLimits.HasOtherCurve(key);
 
@@ -27,7 +29,8 @@ internal static class KeyReplacement
         var generator = GeneratorOf(key.KeyType)!.Value;
         if (key.Class == Ck.Class.SecretKey)
         {
-            return target.Generate(generator, key.KeyType == Ck.KeyType.Des3 ? template : template.Copy(key, ValueLength));
+            var hasFixedLength = key.KeyType == Ck.KeyType.Des3;
+            return target.Generate(generator, hasFixedLength ? template : template.Copy(key, ValueLength));
         }
 
         var publicKey = PublicHalf.Template(key).Copy(key, EcParameters);

@@ -46,9 +46,9 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
         bool Allows(Ck.Attribute use) => key.Is(use) && !key.Is(AlwaysAuthenticate);
         (bool Applies, string By, Func<bool> Check)[] checks =
         [
-            (key.KeyType == Ck.KeyType.Aes && Allows(Encrypt), "encryption", () => Same(it => it.Owner.Encrypt(Ck.Mechanism.AesEcb, it.Handle, _challenge))),
-            (key.KeyType == Ck.KeyType.Aes && Allows(Decrypt), "decryption", () => Same(it => it.Owner.Decrypt(Ck.Mechanism.AesEcb, it.Handle, _challenge))),
-            (key.KeyType == Ck.KeyType.Des3 && Allows(Decrypt), "decryption", () => Same(it => it.Owner.Decrypt(Ck.Mechanism.Des3Ecb, it.Handle, _challenge))),
+            (key.KeyType == Ck.KeyType.Aes && Allows(Encrypt), "encryption", () => SameEncryption(Ck.Mechanism.AesEcb)),
+            (key.KeyType == Ck.KeyType.Aes && Allows(Decrypt), "decryption", () => SameDecryption(Ck.Mechanism.AesEcb)),
+            (key.KeyType == Ck.KeyType.Des3 && Allows(Decrypt), "decryption", () => SameDecryption(Ck.Mechanism.Des3Ecb)),
             (key.KeyType == Ck.KeyType.Aes && Allows(Sign), "a MAC", () => SameSignature(Ck.Mechanism.AesCmac)),
             (key.Class == Ck.Class.SecretKey && Allows(Sign), "a MAC", () => SameSignature(Ck.Mechanism.Sha256Hmac)),
             (key.KeyType == Ck.KeyType.Rsa && Allows(Sign), "a signature", () => SameSignature(Ck.Mechanism.Sha256Rsa)),
@@ -69,6 +69,10 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
     private bool IsKnownToDiffer(Ck.Attribute name) => original.Attributes[name] is not [] && copy.Attributes[name] is not [] && !AreEqual(name);
 
     private bool Same(Func<TokenObject, byte[]> operation) => CryptographicOperations.FixedTimeEquals(operation(original), operation(copy));
+
+    private bool SameEncryption(Ck.Mechanism mechanism) => Same(key => key.Owner.Encrypt(mechanism, key.Handle, _challenge));
+
+    private bool SameDecryption(Ck.Mechanism mechanism) => Same(key => key.Owner.Decrypt(mechanism, key.Handle, _challenge));
 
     private bool SameSignature(Ck.Mechanism mechanism) => Same(key => key.Owner.Sign(mechanism, key.Handle, _challenge));
 
@@ -97,7 +101,7 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
         return isSame;
     }
 
-    // The peer is the key's own public point, so the readable result is a secret that no application uses.
+    // Runs ECDH with both keys. The peer is the key's own public point, so no application uses the readable result.
     private bool DeriveAlike()
     {
         var point = AsnDecoder.ReadOctetString(WithPoint().Attributes[EcPoint], AsnEncodingRules.DER, out _);

@@ -54,13 +54,13 @@ internal sealed record ObjectSample(string Method, string[] Results)
             return None;
         }
 
-        // The point is (s * R - hash * G) / r. The signature has only the x of R (2: compressed), so R has two signs.
-        var inverse = new BigInteger(1, signature, 0, half).ModInverse(curve.N);
-        var ofNonce = curve
-            .Curve.DecodePoint((byte[])[2, .. signature[..half]])
-            .Multiply(new BigInteger(1, signature, half, half).Multiply(inverse).Mod(curve.N));
-        var ofHash = curve.G.Multiply(new BigInteger(1, hash).Multiply(inverse).Mod(curve.N));
-        return new(Point, [.. new[] { ofNonce, ofNonce.Negate() }.Select(candidate => Convert.ToHexString(candidate.Subtract(ofHash).GetEncoded(false)))]);
+        // The public point is (s * R - hash * G) / r. The signature has only the x of R, so R can have either sign.
+        var rInverse = new BigInteger(1, signature, 0, half).ModInverse(curve.N);
+        var noncePoint = curve.Curve.DecodePoint((byte[])[2, .. signature[..half]]); // R. The 2 marks a compressed point.
+        var nonceTerm = noncePoint.Multiply(new BigInteger(1, signature, half, half).Multiply(rInverse).Mod(curve.N));
+        var hashTerm = curve.G.Multiply(new BigInteger(1, hash).Multiply(rInverse).Mod(curve.N));
+        var candidates = new[] { nonceTerm, nonceTerm.Negate() }.Select(term => term.Subtract(hashTerm));
+        return new(Point, [.. candidates.Select(point => Convert.ToHexString(point.GetEncoded(compressed: false)))]);
     }
 
     private static ObjectSample From(string method, byte[] result) => new(method, [Convert.ToHexString(result)]);

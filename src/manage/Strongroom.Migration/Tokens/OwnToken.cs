@@ -45,7 +45,7 @@ public sealed class OwnToken(Func<string, string?> variable)
 
         report.Note($"The migration uses Strongroom's crypto user {user}.");
 
-        // DIR/env sets both variables, and people who follow the steps for cloudhsm-cli change only this one.
+        // DIR/env sets both PINs, but users who follow the steps for cloudhsm-cli change only CLOUDHSM_PIN.
         var cliUser = UserOf(Variable("CLOUDHSM_PIN"));
         if (cliUser is not null && !cliUser.Equals(user, StringComparison.OrdinalIgnoreCase))
         {

@@ -25,11 +25,11 @@ internal sealed class TokenChannel
         _recipient = source.Create(
             ObjectAttributes.Of(Ck.Class.PublicKey, Ck.KeyType.Rsa).Set(Token, false).Copy(_pair.PublicKey, Modulus, PublicExponent).Allow(Ck.Attribute.Wrap)
         );
-        var sent = source.Generate(Ck.Mechanism.AesKeyGen, ImportKeyPair.TransportTemplate.Set(ValueLength, 32).Allow(Extractable));
+        var keyInSource = source.Generate(Ck.Mechanism.AesKeyGen, ImportKeyPair.TransportTemplate.Set(ValueLength, 32).Allow(Extractable));
 
         // SoftHSM 2.6 has OAEP only with SHA-1.
-        (_oaep, var received) = FirstAccepted([Pkcs11Mechanism.OaepSha256, Pkcs11Mechanism.OaepSha1], oaep =>
-            (oaep, _pair.UnwrapTransportKey(oaep, source.Wrap(oaep, _recipient, sent)))
+        (_oaep, var keyInTarget) = FirstAccepted([Pkcs11Mechanism.OaepSha256, Pkcs11Mechanism.OaepSha1], oaep =>
+            (oaep, _pair.UnwrapTransportKey(oaep, source.Wrap(oaep, _recipient, keyInSource)))
         );
 
         // The wrappings have different check values, so a key unwraps only if both tokens mean the same wrapping.
@@ -37,10 +37,10 @@ internal sealed class TokenChannel
         (_source, _target) = FirstAccepted(
             from wrapping in Wrappings
             from unwrapping in Wrappings
-            select (Source: new Side(source, sent, wrapping), Target: new Side(target, received, unwrapping)),
+            select (Source: new Side(source, keyInSource, wrapping), Target: new Side(target, keyInTarget, unwrapping)),
             sides =>
             {
-                target.Destroy(target.Unwrap(sides.Target.Wrapping, received, sides.Source.Wrap(probe), ImportKeyPair.TransportTemplate));
+                target.Destroy(target.Unwrap(sides.Target.Wrapping, keyInTarget, sides.Source.Wrap(probe), ImportKeyPair.TransportTemplate));
                 return sides;
             }
         );

@@ -38,7 +38,7 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
         }
     }
 
-    /// <summary>Returns the copy, or null. <c>By</c> is the test that verified it; null if none could.</summary>
+    /// <summary>Returns the verified copy and its test, or else claims a likely copy (By is null). Null if none exists.</summary>
     public (TokenObject Copy, string? By)? TakeCopy(TokenObject item)
     {
         if (_verified.TryGetValue(item.Handle, out var verified))
@@ -90,8 +90,8 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
             from other in namesakes
             let sample = ObjectSample.Of(other, _challenge)
             from result in sample.Results.DefaultIfEmpty()
-            select (sample.Method, result, other);
+            select (sample.Method, Result: result, Item: other);
         var byMethod = samples.GroupBy(row => row.Method);
-        return byMethod.ToDictionary(rows => rows.Key, rows => rows.ToLookup(it => (string?)it.result, it => it.other));
+        return byMethod.ToDictionary(rows => rows.Key, rows => rows.ToLookup(row => (string?)row.Result, row => row.Item));
     }
 }

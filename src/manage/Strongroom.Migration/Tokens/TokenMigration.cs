@@ -45,8 +45,8 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
     }
 
     private List<ulong> WithLabel(string label) =>
-        source.Find(new ObjectAttributes().Allow(Token).Set(Label, label)) is [_, ..] found
-            ? found
+        source.Find(new ObjectAttributes().Allow(Token).Set(Label, label)) is [_, ..] handles
+            ? handles
             : throw new RefusalException($"{source.Label} has no object with the label {label}.", "--dry-run without --label lists all objects.");
 
     private static MoveResult? Try(Func<MoveResult?> step)
@@ -125,9 +125,14 @@ internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, Mig
     private string? Wrap(TokenObject key, out byte[] wrapped)
     {
         wrapped = [];
-        if (!key.Attributes.Is(Extractable) || key.Attributes.Is(WrapWithTrusted))
+        if (!key.Attributes.Is(Extractable))
         {
-            return key.Attributes.Is(Extractable) ? "only a trusted key may wrap it" : "it is not extractable";
+            return "it is not extractable";
+        }
+
+        if (key.Attributes.Is(WrapWithTrusted))
+        {
+            return "only a trusted key may wrap it";
         }
 
         try

@@ -21,8 +21,7 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
     public bool IsSecret => Attributes.Class is Ck.Class.PrivateKey or Ck.Class.SecretKey;
 
     /// <summary>Label and id, for people.</summary>
-    public string Name =>
-        $"{Encoding.UTF8.GetString(Attributes[Label])}{(Attributes[Id] is [] ? "" : $" (id {Convert.ToHexStringLower(Attributes[Id])})")}".Trim();
+    public string Name => (Encoding.UTF8.GetString(Attributes[Label]) + IdSuffix).Trim();
 
     public string Kind =>
         Attributes.Class switch
@@ -48,6 +47,8 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
             return Attributes.Class == Ck.Class.Data ? names : names.Set(Id, Attributes[Id]);
         }
     }
+
+    private string IdSuffix => Attributes[Id] is [] ? "" : $" (id {Convert.ToHexStringLower(Attributes[Id])})";
 
     private string TypeName =>
         Attributes.KeyType switch

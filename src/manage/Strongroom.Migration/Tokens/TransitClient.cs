@@ -25,9 +25,9 @@ internal sealed class TransitClient : IDisposable
         handler.AllowAutoRedirect = false; // a redirect would take the token to another server
         _http = new HttpClient(handler) { BaseAddress = engine, MaxResponseContentBufferSize = MaxAnswerLength };
         _http.DefaultRequestHeaders.TryAddWithoutValidation("X-Vault-Token", Required("VAULT_TOKEN"));
-        if (variable("VAULT_NAMESPACE") is { Length: > 0 } space)
+        if (variable("VAULT_NAMESPACE") is { Length: > 0 } vaultNamespace)
         {
-            _http.DefaultRequestHeaders.TryAddWithoutValidation("X-Vault-Namespace", space);
+            _http.DefaultRequestHeaders.TryAddWithoutValidation("X-Vault-Namespace", vaultNamespace);
         }
 
         string Required(string name) =>

@@ -83,8 +83,8 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
 
     private async Task MoveAsync(string name)
     {
-        var inUrl = Uri.EscapeDataString(name);
-        var key = await vault.CallAsync(HttpMethod.Get, $"keys/{inUrl}");
+        var escapedName = Uri.EscapeDataString(name);
+        var key = await vault.CallAsync(HttpMethod.Get, $"keys/{escapedName}");
         var type = $"{key["type"]}";
         int Number(string member) => int.TryParse($"{key[member]}", out var number) ? number : 0;
         if (ObstacleOf(key, Number("latest_version")) is { } obstacle)
@@ -101,7 +101,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             {
                 var isArchived = version < Number("min_decryption_version");
                 var isRetired = version < Number("min_encryption_version");
-                var result = isArchived ? DescribeArchived(template) : await MoveAsync(inUrl, version, template, isRetired);
+                var result = isArchived ? DescribeArchived(template) : await MoveAsync(escapedName, version, template, isRetired);
                 report.Add($"{type} key", label, result);
             }
             catch (Exception refused) when (refused is Pkcs11Exception { IsTokenLost: false } or RefusalException { InnerException: null } or FormatException)
@@ -127,17 +127,18 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             ? MoveResult.Stays("it is below min_decryption_version; lower that setting to move it, or trim it in Vault")
             : MoveResult.Failed("it is below min_decryption_version, but the HSM has a key with its label; delete that key, or lower the setting");
 
+    // A retired version is below min_encryption_version, so its copy must not encrypt or sign.
     private async Task<MoveResult> MoveAsync(string name, int version, ObjectAttributes template, bool isRetired)
     {
         var existing = Find(template);
-        var use = WritingUseOf(template);
+        var writingUse = WritingUseOf(template);
         if (existing is [] && report.IsDryRun)
         {
             return new(MoveOutcome.Moved, Detail: "");
         }
 
-        var handle = existing is [var found, ..] ? found : await ImportAsync(name, version, template.Allow(Token).Set(use, !isRetired));
-        var canWrite = token.Read(handle, use).Is(use);
+        var handle = existing is [] ? await ImportAsync(name, version, template.Allow(Token).Set(writingUse, !isRetired)) : existing[0];
+        var canWrite = token.Read(handle, writingUse).Is(writingUse);
         if (!canWrite && report.IsDryRun)
         {
             return new(MoveOutcome.Present, "not verified in a dry run", NeedsOriginal: true);
@@ -149,7 +150,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             return MoveResult.Failed("the HSM has another key with this label; rename or delete it");
         }
 
-        var attribute = use == Encrypt ? "encrypt" : "sign";
+        var attribute = writingUse == Encrypt ? "encrypt" : "sign";
         if (canWrite && isRetired)
         {
             return MoveResult.Failed($"it is below min_encryption_version, but its copy can {attribute}; set the copy's attribute {attribute} to false");

@@ -3,9 +3,7 @@ using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.AdminCli.Approvals;
 
-/// <summary>
-/// <c>strongroom approve</c> shows what a request or a token file is for, and signs it with the user's private key.
-/// </summary>
+/// <summary><c>strongroom approve</c> shows what a request or a token file is for, and signs it.</summary>
 internal static class ApproveCommand
 {
     private static readonly Argument<string?> TokenFile = new("FILE")
@@ -92,7 +90,7 @@ internal static class ApproveCommand
         }
     }
 
-    private static int SignIfConfirmed(ParseResult parsed, Action<ApprovalKey> sign, string done)
+    private static int SignIfConfirmed(ParseResult parsed, Action<ApprovalKey> sign, string successMessage)
     {
         if (!parsed.GetValue(Yes) && !Question.Confirm("Sign?", "Nothing was signed: there is no terminal to ask on. Add --yes to sign without being asked."))
         {
@@ -102,7 +100,7 @@ internal static class ApproveCommand
 
         using var key = OpenKey(parsed);
         sign(key);
-        Screen.Done(done);
+        Screen.Done(successMessage);
         return 0;
     }
 }

@@ -53,7 +53,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     // Whether the only admin of --as has logged in as the requester. One password approves nothing.
     private bool HasRequesterLoggedIn { get; set; }
 
-    // Whether the command's work begins again after an approval. The work then keeps no lock, draft or check through the wait.
+    // True while RepeatAsync runs the work. The work then ends before a wait, so it keeps no lock, draft or check.
     private bool IsRepeating { get; set; }
 
     private bool Waits
@@ -70,7 +70,8 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
                 throw new RefusalException("Give either --wait or --no-wait.");
             }
 
-            return parsed.GetValue(Wait) || (WaitsOnTerminal && !Console.IsInputRedirected && TokenPath is null && Names.Length == 1);
+            var waitsByDefault = WaitsOnTerminal && !Console.IsInputRedirected && TokenPath is null;
+            return parsed.GetValue(Wait) || (waitsByDefault && Names.Length == 1);
         }
     }
 
@@ -125,24 +126,27 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     /// <param name="answer">The certificates that its request asks for; or empty.</param>
     public Task RunProcedureAsync(string purpose, Func<bool, Task> procedure, CancellationToken cancel, string answer = "")
     {
+        Task RunAndWaitAsync() => procedure(true);
+        Task RunWithoutWaitingAsync() => procedure(false);
+
         if (Waits)
         {
-            return RepeatAsync(() => procedure(true), request => Approver.AwaitAsync(request, cancel), cancel);
+            return RepeatAsync(RunAndWaitAsync, request => Approver.AwaitAsync(request, cancel), cancel);
         }
 
         if (!AreChosen)
         {
-            return procedure(true);
+            return RunAndWaitAsync();
         }
 
         // With passwords or a token file, this command approves the requests itself, so the procedure must not wait.
         if (TokenPath is not { } file)
         {
-            return RepeatAsync(() => procedure(false), ApproveByPasswordsAsync, cancel);
+            return RepeatAsync(RunWithoutWaitingAsync, ApproveByPasswordsAsync, cancel);
         }
 
         RefusePasswordsWithTokenFile();
-        return RepeatAsync(() => procedure(false), request => Approver.ApproveByFileAsync(request, file, answer, cancel), cancel);
+        return RepeatAsync(RunWithoutWaitingAsync, request => Approver.ApproveByFileAsync(request, file, answer, cancel), cancel);
 
         Task ApproveByPasswordsAsync(WirePendingRequest request)
         {

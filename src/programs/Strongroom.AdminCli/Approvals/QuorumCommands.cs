@@ -63,12 +63,12 @@ internal static class QuorumCommands
     private static async Task SetAsync(ParseResult parsed, CancellationToken cancel)
     {
         var value = parsed.GetValue(Approvals);
-        var named = parsed.GetValue(Service);
-        var service = named is null ? QuorumService.OfAdmins : Enum.Parse<QuorumService>(named, ignoreCase: true);
+        var serviceName = parsed.GetValue(Service);
+        var service = serviceName is null ? QuorumService.OfAdmins : Enum.Parse<QuorumService>(serviceName, ignoreCase: true);
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var quorum = await admin.GetQuorumSettingsAsync(cancel);
-        ulong[] currentValues = named switch
+        ulong[] currentValues = serviceName switch
         {
             "user" => [quorum.User],
             "cluster" => [quorum.Cluster],
@@ -80,7 +80,7 @@ internal static class QuorumCommands
             await approvals.RunRequestedAsync(() => admin.SetQuorumValueAsync(service, value, cancel), cancel);
         }
 
-        var changes = named is null ? "all changes" : $"changes of the service {named}";
+        var changes = serviceName is null ? "all changes" : $"changes of the service {serviceName}";
         var count = value == 1 ? "no" : $"{value}";
         Screen.Done($"{changes} need {count} approvals");
     }

@@ -115,7 +115,8 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
         }
 
         // Crypto users approve what is done with a key. Admins approve everything else.
-        var role = RoleName.Of(request is null or { Key: 0 } ? Wire.Role.Admin : Wire.Role.CryptoUser);
+        var isAboutKey = request is { Key: not 0 };
+        var role = RoleName.Of(isAboutKey ? Wire.Role.CryptoUser : Wire.Role.Admin);
         bool IsUser(string? name) => string.Equals(name, user, StringComparison.OrdinalIgnoreCase);
         bool IsOfThisUser(JsonNode? entry) => IsUser((string?)entry?["username"]) && (string?)entry?["role"] == role;
         var otherSignatures = (file["signatures"] as JsonArray ?? []).Where(entry => !IsOfThisUser(entry));

@@ -22,12 +22,16 @@ internal sealed class TypedCredentials(ParseResult parsed, Func<string, byte[]?>
     {
         if (_credentials is [])
         {
-            AdminCredentialsInput.Read(parsed, _credentials, (name, file) =>
-                (file is null ? askPassword(name) : null) ?? SecretInput.Read(file, $"Password of {name}, {purpose}")
-            );
+            AdminCredentialsInput.Read(parsed, _credentials, ReadPassword);
         }
 
         return [.. _credentials];
+
+        byte[] ReadPassword(string name, string? file)
+        {
+            var suppliedPassword = file is null ? askPassword(name) : null;
+            return suppliedPassword ?? SecretInput.Read(file, $"Password of {name}, {purpose}");
+        }
     }
 
     /// <summary>Logs in as the first user of <c>--as</c>. Also reads and checks the passwords of the others.</summary>

@@ -151,7 +151,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     {
         var lacksCertificates = request is { Question: not "", Answer: "" };
         var hasApproved = request.Approvers.Split(", ").Contains(admin);
-        return hasApproved ? lacksCertificates && canCertify : lacksCertificates || request.Missing > 0;
+        return hasApproved ? (lacksCertificates && canCertify) : (lacksCertificates || request.Missing > 0);
     }
 
     private async Task RejectAsync(HsmClient client, string cluster, IEnumerable<WirePendingRequest> requests, CancellationToken cancel)
@@ -194,10 +194,14 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         }
     }
 
-    private static string HowToCertify(WirePendingRequest request) =>
-        $" The admin who has the identity CAs adds --ceremony FOLDER{(RenewalRequest.Find(request) is { WithCluster: true } ? " and --ca-folder FOLDER" : "")}.";
+    private static string HowToCertify(WirePendingRequest request)
+    {
+        var caOption = RenewalRequest.Find(request) is { WithCluster: true } ? " and --ca-folder FOLDER" : "";
+        return $" The admin who has the identity CAs adds --ceremony FOLDER{caOption}.";
+    }
 
-    private async Task<(string Answer, string Result)> CertifyAsync(
+    // Issues the certificates that a request asks for. Note is the end of the success message.
+    private async Task<(string Answer, string Note)> CertifyAsync(
         HsmClient client,
         WirePendingRequest request,
         string cluster,

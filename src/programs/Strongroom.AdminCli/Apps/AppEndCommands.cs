@@ -39,7 +39,7 @@ internal static class AppEndCommands
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
         var revocation = new AppRevocation(layout, parsed.FindCluster(), Screen.Progress, TimeProvider.System)
         {
-            Found = found => Trail.CommandLog.Current?.Concern(found),
+            Found = application => Trail.CommandLog.Current?.Concern(application),
         };
         await revocation.RunAsync(name, () => AppOptions.LoginAsync(approvals, cancel), cancel);
         Screen.Done($"no credential of {name} works any more");

@@ -109,11 +109,11 @@ internal static class AppListCommands
         }
     }
 
-    private static void PrintTable(string[] headings, Cell[][] rows, string empty)
+    private static void PrintTable(string[] headings, Cell[][] rows, string textIfEmpty)
     {
         if (rows is [])
         {
-            Screen.Line(empty);
+            Screen.Line(textIfEmpty);
             return;
         }
 

@@ -16,7 +16,7 @@ internal static class AppOptions
         return new(client, (change, operation) => approvals.RunInLoginAsync(new AdminApprovals(client, QuorumService.User), change, operation, cancel));
     }
 
-    /// <summary>Logs in as an admin. Without a crypto-user, only proves the name in --as, and returns null.</summary>
+    /// <summary>Logs in as an admin if the application has a crypto-user. Otherwise only checks --as, and returns null.</summary>
     public static async Task<AppAdmin?> LoginIfAsync(bool hasCryptoUser, CommandApprovals approvals, CancellationToken cancel)
     {
         if (hasCryptoUser)

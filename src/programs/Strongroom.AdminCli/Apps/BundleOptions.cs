@@ -75,10 +75,10 @@ internal static class BundleOptions
         string? FullPath(Option<string?> option) => parsed.GetValue(option) is { Length: > 0 } file ? Path.GetFullPath(file) : null;
     }
 
-    /// <summary>Stores the cluster's changes in a bundle's file, so that it outlives the key and the machines that it named first.</summary>
+    /// <summary>Rewrites a bundle's file, so that it still works after the cluster's key or machines have changed.</summary>
     public static void Update(ParseResult parsed, string file, Bundle original, Bundle updated)
     {
-        // The address may be that of a drill, which a client can't distinguish from a restored site.
+        // With --address, keep the file: a client can't tell a test restore from a cluster that has moved.
         if (HasOtherAddress(parsed))
         {
             if (!original.Hsms.Intersect(updated.Hsms).Any())

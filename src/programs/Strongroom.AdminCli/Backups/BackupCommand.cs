@@ -58,7 +58,7 @@ internal static class BackupCommand
         var isJson = parsed.WantsJson();
         var (backup, hsmId) = await new ManualBackups(layout).MakeAsync(cluster, options, isJson ? null : Screen.Progress, TimeProvider.System, cancel);
 
-        // A script must not delete an earlier backup that can still restore these keys.
+        // Fail if keys are unusable, so that a script does not delete an earlier backup that can still restore them.
         var exitCode = backup.UnusableKeys > 0 ? 1 : 0;
         if (isJson)
         {
@@ -89,9 +89,9 @@ internal static class BackupCommand
             Screen.Warning($"Only the HSM's root.key opens it. Keep a copy of that file elsewhere, separate from the backups ({rootKey}).");
         }
 
-        if (RootOfTrustFiles.SetOf(layout.Hsm(hsm.Id)) is { } set)
+        if (RootOfTrustFiles.SetOf(layout.Hsm(hsm.Id)) is { } shareSet)
         {
-            Screen.Line($"The shares of set {set} open it, on any machine.");
+            Screen.Line($"The shares of set {shareSet} open it, on any machine.");
         }
 
         Screen.Line("To try it, restore it into a folder of its own. On another machine, name your copies of the files:");

@@ -6,7 +6,7 @@ namespace Strongroom.AdminCli.Backups;
 /// <summary>The options that name a backup repository.</summary>
 internal static class BackupRepositoryOptions
 {
-    // Journals keep this name, so that release 0.10.0 can continue them.
+    // The former name of --repository. Journals store it, so that release 0.10.0 can continue them.
     private const string StoredName = "--from";
 
     public static readonly Option<string?> From = new("--repository")

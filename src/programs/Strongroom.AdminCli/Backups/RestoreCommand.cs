@@ -11,13 +11,10 @@ using Strongroom.Deployment.Setup.Pods;
 
 namespace Strongroom.AdminCli.Backups;
 
-/// <summary>
-/// <c>strongroom restore</c> restores a cluster's backup into a new HSM. The HSM's own program reads the secret that opens the backup.
-/// The secret never passes through this program.
-/// </summary>
+/// <summary><c>strongroom restore</c> restores a backup into a new HSM. Only the HSM's program sees its secret.</summary>
 internal static class RestoreCommand
 {
-    // Journals keep these names, so that release 0.10.0 can continue them.
+    // Former names of --drill and --region-key. Journals store them, so that release 0.10.0 can continue them.
     private const string ReleasedDrillOption = "--without-region-store";
     private const string ReleasedKeyOption = "--key";
 
@@ -132,7 +129,7 @@ internal static class RestoreCommand
         }
 
         // If a dry run names the identity CAs, it only checks their passphrase.
-        if (parsed.GetValue(DryRun) && RootsOption.Again(parsed).Any())
+        if (IsDryRun(parsed) && RootsOption.Again(parsed).Any())
         {
             CryptographicOperations.ZeroMemory(RootsOption.ReadPassphrase(parsed, RootsOption.Find(parsed)));
         }
@@ -202,7 +199,8 @@ internal static class RestoreCommand
         }
     }
 
-    // Returns null if the passphrase is not needed. A pipe's line is read even then. Otherwise it would be taken for the next secret.
+    // Returns null if the backup is already loaded, so that the passphrase is not needed.
+    // A pipe's line is read even then, because it would otherwise be taken for the next secret.
     private static byte[]? ReadRootsPassphrase(ParseResult parsed, PodContext? pod, string ceremony, string cluster)
     {
         if (pod is not null && !RootsOption.HasPassphraseFile(parsed))
@@ -246,8 +244,8 @@ internal static class RestoreCommand
         }
     }
 
-    // Returns true if a person at the terminal says that this restore is a drill.
-    // A copy that writes into production's repository would later be taken for the cluster itself. A repeated command keeps its first answer.
+    // Asks a person at the terminal whether a new restore is a drill. A repeated command keeps its first answer.
+    // Without this, a test copy could write into production's repository, and be mistaken for the real cluster.
     internal static bool AskIfDrill(ParseResult parsed)
     {
         var namesBackup = parsed.GetValue(Backup) is not null || parsed.GetValue(BackupRepositoryOptions.From) is not null;

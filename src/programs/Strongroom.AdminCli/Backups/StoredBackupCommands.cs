@@ -95,17 +95,18 @@ internal static class StoredBackupCommands
         var repository = BackupRepositoryOptions.Find(parsed)
             ?? throw new RefusalException("Option '--repository' is required.", $"See: {OwnCommand.Of("backup prune --help")}");
         var logs = new AnnouncedLogExpiry(repository, parsed.GetValue(KeepLogDays), Screen.Progress, TimeProvider.System);
-        var keptBackups = await new RepositoryExpiry(repository, parsed.GetValue(KeepDays), Screen.Progress, TimeProvider.System)
+        var backups = new RepositoryExpiry(repository, parsed.GetValue(KeepDays), Screen.Progress, TimeProvider.System)
         {
             IncludingLastOf = parsed.GetValue(IncludingLast),
-        }.RunAsync(parsed.GetValue(DryRun), cancel);
-        var keptLogs = await logs.RunAsync(parsed.GetValue(DryRun), cancel);
-        if (keptBackups + keptLogs > 0)
+        };
+        var undeletedBackups = await backups.RunAsync(parsed.GetValue(DryRun), cancel);
+        var undeletedLogs = await logs.RunAsync(parsed.GetValue(DryRun), cancel);
+        if (undeletedBackups + undeletedLogs > 0)
         {
             throw new RefusalException(
-                keptBackups > 0
-                    ? $"The repository keeps {keptBackups} of the backups that are due."
-                    : $"The repository keeps expired files of {keptLogs} of the logs.",
+                undeletedBackups > 0
+                    ? $"The repository keeps {undeletedBackups} of the backups that are due."
+                    : $"The repository keeps expired files of {undeletedLogs} of the logs.",
                 "Use credentials that allow s3:DeleteObject and s3:DeleteObjectVersion."
             );
         }

@@ -77,13 +77,9 @@ internal static class CeremonyCommand
         var passphrase = parsed.GetValue(NoPassphrase)
             ? []
             : SecretInput.Read(parsed.GetValue(PassphraseFile), "Passphrase for the identity CAs", confirm: true);
-        try
+        using (new ClearedBytes(passphrase))
         {
             new CeremonyRoots(folder).Create(parsed.GetValue(Organisation)!, passphrase, TimeProvider.System.GetUtcNow());
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(passphrase);
         }
 
         Screen.Done($"created the two identity CAs in {folder}");
@@ -133,14 +129,14 @@ internal static class CeremonyCommand
     private static void ChangePassphrase(ParseResult parsed)
     {
         var customerCa = parsed.GetValue(CustomerCa) is { } ca ? new CustomerAuthority(Path.GetFullPath(ca)) : null;
-        var passphrase = new AuthorityPassphrase(Path.GetFullPath(parsed.GetValue(Folder)!), customerCa);
-        passphrase.RequireKeys();
+        var authorities = new AuthorityPassphrase(Path.GetFullPath(parsed.GetValue(Folder)!), customerCa);
+        authorities.RequireKeys();
         var oldForms = ReadPassphraseForms(parsed);
         try
         {
             var newPassphrase = SecretInput.Read(parsed.GetValue(NewPassphraseFile), "New passphrase of the identity CAs", confirm: true);
             using var clearedOnExit = new ClearedBytes(newPassphrase);
-            passphrase.Change(oldForms, newPassphrase, Screen.Progress);
+            authorities.Change(oldForms, newPassphrase, Screen.Progress);
         }
         finally
         {

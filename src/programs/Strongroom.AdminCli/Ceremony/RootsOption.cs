@@ -93,21 +93,19 @@ internal static class RootsOption
     internal static string? Remembered(Layout layout, string? cluster)
     {
         var hsms = DeploymentFile.Read(layout).Hsms;
-        var ofCluster = FirstFolderOf(hsms.Where(hsm => hsm.Cluster == cluster));
-        if (ofCluster is not null && new CeremonyRoots(ofCluster).Exist)
+        var clusterFolder = FirstFolderOf(hsms.Where(hsm => hsm.Cluster == cluster));
+        if (clusterFolder is not null && new CeremonyRoots(clusterFolder).Exist)
         {
-            return ofCluster;
+            return clusterFolder;
         }
 
         var hasDefaultFolder = new CeremonyRoots(layout.Ceremony).Exist;
-        return hasDefaultFolder ? null : ofCluster ?? FirstFolderOf(hsms);
+        return hasDefaultFolder ? null : (clusterFolder ?? FirstFolderOf(hsms));
 
         static string? FirstFolderOf(IEnumerable<HsmRecord> records) => records.Select(hsm => hsm.Ceremony).FirstOrDefault(folder => folder is not null);
     }
 
-    /// <summary>
-    /// Returns the passphrase of the identity CAs, or an empty array if they are not encrypted. Checks the passphrase before anything is created.
-    /// </summary>
+    /// <summary>Reads and checks the identity CAs' passphrase. Empty if their keys are not encrypted.</summary>
     public static byte[] ReadPassphrase(ParseResult parsed, string folder)
     {
         var file = parsed.GetValue(PassphraseFile);

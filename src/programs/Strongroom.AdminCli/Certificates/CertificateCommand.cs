@@ -175,13 +175,13 @@ internal static class CertificateCommand
     private static Task RenewClientAuthorityAsync(ParseResult parsed, CancellationToken cancel)
     {
         var anchor = ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.TrustAnchor)!);
-        return AsAdminsAsync(
-            parsed,
-            "to trust this CA",
-            async (renewal, credentials) =>
-                Screen.Done($"the CA is trust anchor {await renewal.RenewClientAuthorityAsync(anchor, parsed.GetValue(Replace), credentials, cancel)}"),
-            cancel
-        );
+        return AsAdminsAsync(parsed, "to trust this CA", TrustAsync, cancel);
+
+        async Task TrustAsync(ClusterRenewal renewal, WireAdminWord[] credentials)
+        {
+            var number = await renewal.RenewClientAuthorityAsync(anchor, parsed.GetValue(Replace), credentials, cancel);
+            Screen.Done($"the CA is trust anchor {number}");
+        }
     }
 
     private static async Task RenewHsmsAsync(ParseResult parsed, CancellationToken cancel)
@@ -207,7 +207,8 @@ internal static class CertificateCommand
     private static void RenewRoots(ParseResult parsed)
     {
         var layout = parsed.Layout();
-        var ceremony = RootsOption.Find(parsed, parsed.GetValue(ClusterCommand.Cluster) is null ? null : parsed.FindCluster().Cluster);
+        var clusterId = parsed.GetValue(ClusterCommand.Cluster) is null ? null : parsed.FindCluster().Cluster;
+        var ceremony = RootsOption.Find(parsed, clusterId);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
         using (new ClearedBytes(passphrase))
         {
