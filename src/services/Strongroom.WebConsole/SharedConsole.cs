@@ -30,8 +30,8 @@ public sealed class SharedConsole(Layout layout) : SharedSetting(ConsoleProgram.
         var local = _files.Read();
         if (local is null)
         {
-            var endpoint = new EndpointFiles(layout).Read();
-            local = ConsoleFiles.Default(endpoint ?? throw new RefusalException($"{layout.Root} has no endpoint."));
+            var endpoint = new EndpointFiles(layout).Read() ?? throw new RefusalException($"{layout.Root} has no endpoint.");
+            local = ConsoleFiles.Default(endpoint);
         }
 
         var idleMinutes = (int)value["idle_minutes"]!;

@@ -9,8 +9,7 @@ namespace Strongroom.Xks;
 /// <param name="name">the name (CN) that a certificate must have; null for any name</param>
 internal sealed class ClientCheck(string authority, string? name)
 {
-    /// <param name="sent">the certificates that the client has sent, in DER; its own is the first</param>
-    /// <returns>why the client is refused; null if it is accepted</returns>
+    /// <summary>Returns why a client is refused, or null. It sends DER certificates, its own first.</summary>
     public string? Refuse(IReadOnlyList<byte[]> sent)
     {
         using var chain = new X509Chain();

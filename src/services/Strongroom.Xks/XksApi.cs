@@ -53,15 +53,15 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         await RefreshRecordsAsync(http.RequestAborted);
         var routes = ReadRoutes();
         var store = routes.Find(path) ?? throw XksRefusal.NoPath();
-        var route = path[(store.Path.Length + 1)..].Split('/');
-        call.Operation = NameOf(route);
+        var segments = path[(store.Path.Length + 1)..].Split('/');
+        call.Operation = NameOf(segments);
         if (!HttpMethods.IsPost(http.Request.Method))
         {
             throw new XksRefusal(StatusCodes.Status405MethodNotAllowed, "UnsupportedOperationException", "Only POST is supported.");
         }
 
         var body = await ReadAsync(http);
-        using var received = new ClearedBytes(body);
+        using var bodyToClear = new ClearedBytes(body);
         if (IncomingSignature.Refuse(http.Request, body, Service, SelectStoreAndSecret, time.GetUtcNow()) is { } cause)
         {
             throw new XksRefusal(StatusCodes.Status401Unauthorized, "AuthenticationFailedException", cause);
@@ -75,9 +75,9 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         using var request = Parse(call.Operation, body);
         return call.Operation switch
         {
-            "Encrypt" => await keys.EncryptAsync(Admit(call, store, route[1], request), request, http.RequestAborted),
-            "Decrypt" => await keys.DecryptAsync(Admit(call, store, route[1], request), request, http.RequestAborted),
-            "GetKeyMetadata" => JsonText.Bytes(await keys.DescribeAsync(Admit(call, store, route[1], request), http.RequestAborted)),
+            "Encrypt" => await keys.EncryptAsync(Admit(call, store, segments[1], request), request, http.RequestAborted),
+            "Decrypt" => await keys.DecryptAsync(Admit(call, store, segments[1], request), request, http.RequestAborted),
+            "GetKeyMetadata" => JsonText.Bytes(await keys.DescribeAsync(Admit(call, store, segments[1], request), http.RequestAborted)),
             _ => JsonText.Bytes(await HealthAsync(request, http.RequestAborted)),
         };
 
@@ -109,9 +109,9 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         {
             await records.FollowAsync(needsKms: false, cancel);
         }
-        catch (AwsException away)
+        catch (AwsException unavailable)
         {
-            throw new XksRefusal(StatusCodes.Status503ServiceUnavailable, "DependencyTimeoutException", away.Message);
+            throw new XksRefusal(StatusCodes.Status503ServiceUnavailable, "DependencyTimeoutException", unavailable.Message);
         }
     }
 
@@ -126,6 +126,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
             _ => ServedCall.Unknown,
         };
 
+    // The names are the members of requestMetadata that each operation requires.
     private static XksRequest Parse(string operation, byte[] body) =>
         operation switch
         {

@@ -14,7 +14,7 @@ public sealed class XksFile(string folder) : SealedFile<XksRecord>(folder, "xks"
     /// <summary>Returns the settings with which the proxy serves now. Null if there are none, or while a restore holds the proxy back.</summary>
     public XksRecord? ReadServed()
     {
-        // A restore may move the folder into place, or release it, between two looks.
+        // Read twice: a restore may move the folder into place, or remove the hold, between these checks.
         var isReady = Read() is not null && !File.Exists(HoldFile);
         return isReady ? Read() : null;
     }

@@ -33,7 +33,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     // 1 if a call has reached no HSM since the last TakeUnreachable.
     private int _unreachable;
 
-    /// <summary>Says that the HSMs don't prove any more to be those of the cluster, for instance since it has got another key for TLS; null: they do.</summary>
+    /// <summary>Set when the HSMs fail to prove the cluster's identity, as after a change of its TLS key.</summary>
     public HsmNotTrustedException? Stranger => _stranger;
 
     /// <summary>Returns whether a call has failed to reach an HSM, and resets that flag.</summary>
@@ -44,7 +44,8 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         var handle = await MapErrorsAsync(hsms.FindOneAsync(key, cancel)) ?? throw Missing(key);
         var reading = hsms.AskAsync(session => session.GetAttributesAsync(handle, [Cka.KeyType, Cka.ValueLen, Cka.Encrypt, Cka.Decrypt], cancel), cancel);
         var attributes = await MapErrorsAsync(reading);
-        if (Number(attributes[0]) != Ckk.Aes || Number(attributes[1]) != KeySize)
+        var isAes256 = Number(attributes[0]) == Ckk.Aes && Number(attributes[1]) == KeySize;
+        if (!isAes256)
         {
             throw new XksRefusal(400, "InvalidKeyUsageException", $"{key} is not an AES-256 key.");
         }
@@ -70,19 +71,18 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
             ("initializationVector", encrypted[..IvSize]),
             ("authenticationTag", encrypted[^TagSize..]),
         ];
-        if (request.Text("ciphertextDataIntegrityValueAlgorithm") is not { } integrity)
+        if (request.Text("ciphertextDataIntegrityValueAlgorithm") is not { } integrityAlgorithm)
         {
             return JsonText.Bytes(answer, WriteBlobs);
         }
 
-        if (integrity != "SHA_256")
+        if (integrityAlgorithm != "SHA_256")
         {
             throw XksRefusal.Invalid("ciphertextDataIntegrityValueAlgorithm must be SHA_256.");
         }
 
         // AWS KMS compares this value with the data that it received. So send it only after the ciphertext was successfully decrypted again.
-        var value = SHA256.HashData([.. associated, .. encrypted.Span]);
-        answer = [.. answer, ("ciphertextDataIntegrityValue", value)];
+        answer = [.. answer, ("ciphertextDataIntegrityValue", SHA256.HashData([.. associated, .. encrypted.Span]))];
         using var decrypted = new ClearedBytes(await UseAsync(request, Use.Decrypt, key, Bound(associated, []), encrypted, cancel));
         return decrypted.Bytes.Span.SequenceEqual(plaintext.Bytes.Span)
             ? JsonText.Bytes(answer, WriteBlobs)
@@ -166,7 +166,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         XksRequest request,
         Use use,
         string key,
-        byte[] bound,
+        byte[] associatedData,
         ReadOnlyMemory<byte> data,
         CancellationToken cancel
     )
@@ -174,7 +174,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         Guid? id = Guid.TryParseExact(request.Id, "D", out var parsed) ? parsed : null;
         try
         {
-            var mechanism = new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: bound, Bits: TagBits);
+            var mechanism = new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: associatedData, Bits: TagBits);
             var reply = await MapErrorsAsync(hsms.PerformAsync(id, use, mechanism, key, data, cancel));
             return (reply ?? throw Missing(key)).Data;
         }
@@ -210,10 +210,10 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
                 _ => XksRefusal.Internal(refusal.Cause),
             };
         }
-        catch (HsmNotTrustedException foreign)
+        catch (HsmNotTrustedException untrusted)
         {
-            _stranger = foreign;
-            throw XksRefusal.Internal(foreign.Message);
+            _stranger = untrusted;
+            throw XksRefusal.Internal(untrusted.Message);
         }
         catch (HsmUnreachableException unreachable)
         {

@@ -19,9 +19,7 @@ public sealed record XksRecord(int Format, string Cluster, string Listens, strin
     /// <summary>The name (CN) that a client certificate must have; null for any name.</summary>
     public string? ClientName { get; init; }
 
-    /// <summary>
-    /// When an admin last ran the command with these settings. Running it again lets a server log in again after its password was refused.
-    /// </summary>
+    /// <summary>When an admin last enabled the proxy. A new time lets it retry a password that was refused.</summary>
     public DateTimeOffset? Said { get; init; }
 
     // By default, a record prints all its members, but the password must not be in a log.

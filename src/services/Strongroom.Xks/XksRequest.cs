@@ -52,7 +52,8 @@ internal sealed class XksRequest : IDisposable
     /// <exception cref="XksRefusal">The member is not valid base64, is missing although it is required, or is too long.</exception>
     public byte[] Bytes(string name, bool isRequired)
     {
-        if (!_document.RootElement.TryGetProperty(name, out var member) && !isRequired)
+        var isPresent = _document.RootElement.TryGetProperty(name, out var member);
+        if (!isPresent && !isRequired)
         {
             return [];
         }

@@ -32,7 +32,7 @@ public sealed class XksServer(
     private readonly ILogger _log = loggers.CreateLogger("xks");
     private readonly CallCounters _calls = calls ?? new CallCounters();
 
-    // While it serves; null: it does not.
+    // Null while the proxy does not serve.
     private volatile XksKeys? _keys;
 
     /// <summary>Null: calls are not logged.</summary>
@@ -46,7 +46,7 @@ public sealed class XksServer(
 
     public ServingState State { get; } = new();
 
-    /// <summary>Where it is to listen; null: there is nothing to serve.</summary>
+    /// <summary>The address in the settings. Null if there is nothing to serve.</summary>
     public IPAddress? Address => file.ReadServed() is { } record ? IPEndPoint.Parse(record.Listens).Address : null;
 
     /// <summary>Returns why keys can't be used through this proxy, or null if they can.</summary>
@@ -54,7 +54,7 @@ public sealed class XksServer(
     {
         if (_keys is not { } keys)
         {
-            return State.Now is { } now ? new Trouble("the external key store proxy does not serve", now.Text) : Trouble.Absent;
+            return State.Now is { } state ? new Trouble("the external key store proxy does not serve", state.Text) : Trouble.Absent;
         }
 
         try
@@ -62,9 +62,9 @@ public sealed class XksServer(
             await records.FollowAsync(needsKms: false, cancel);
             return await keys.FindTroubleAsync(cancel) is { } cause ? new Trouble("no key of the cluster can be used", cause) : null;
         }
-        catch (AwsException away)
+        catch (AwsException unavailable)
         {
-            return new Trouble("the key stores can't be read", away.Message);
+            return new Trouble("the key stores can't be read", unavailable.Message);
         }
         catch (OperationCanceledException)
         {

@@ -1,8 +1,6 @@
 namespace Strongroom.Audit;
 
-/// <summary>
-/// All logged operations. Their numbers are stored in logs, so never reuse one. <c>AwsOpcodes</c> has AWS's names for them.
-/// </summary>
+/// <summary>Logged operations. Logs store the numbers, so never reuse one. <c>AwsOpcodes</c> has AWS's names.</summary>
 public enum AuditOperation
 {
     None = 0,

@@ -3,7 +3,7 @@ namespace Strongroom.Audit;
 /// <summary>Converts the times in the log. They are microseconds since 1970-01-01T00:00:00Z, like those in AWS's log.</summary>
 public static class AuditTime
 {
-    /// <summary>Rounded down.</summary>
+    /// <summary>Returns the microseconds since 1970, rounded down.</summary>
     public static long ToMicroseconds(DateTimeOffset time) => (time.UtcTicks - DateTimeOffset.UnixEpoch.Ticks) / TimeSpan.TicksPerMicrosecond;
 
     /// <exception cref="AuditFormatException">The number is outside the range of possible times.</exception>

@@ -21,7 +21,8 @@ public static class KeyLabel
             return $"label \"{text}\"";
         }
 
-        var beginning = string.Concat(text.Take(MaxBytes - (2 * HashBytes) - 1).Select(letter => letter is >= ' ' and < '~' and not '"' ? letter : '?'));
+        const int MaxBeginning = MaxBytes - (2 * HashBytes) - 1; // leaves room for the tilde and the hash in hex
+        var beginning = string.Concat(text.Take(MaxBeginning).Select(letter => letter is >= ' ' and < '~' and not '"' ? letter : '?'));
         return $"label \"{beginning}~{Convert.ToHexStringLower(SHA256.HashData(label), 0, HashBytes)}\"";
     }
 }

@@ -27,7 +27,8 @@ public static class StoredReceipt
         try
         {
             var receipt = File.ReadAllText(Path.Combine(folder, FileName));
-            var namedSegment = LogFiles.Segments(folder).FirstOrDefault(segment => Path.GetFileName(segment.Path) == receipt.Split(' ')[0]);
+            var segmentName = receipt.Split(' ')[0];
+            var namedSegment = LogFiles.Segments(folder).FirstOrDefault(segment => Path.GetFileName(segment.Path) == segmentName);
             return namedSegment is { Compressed: true } && TextOf(namedSegment) == receipt ? namedSegment.Number : 0;
         }
         catch (FileNotFoundException)

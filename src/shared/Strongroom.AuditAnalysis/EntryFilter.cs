@@ -37,7 +37,7 @@ public sealed record EntryFilter(
         var e = entry.Event;
         return (User is null || entry.Subject.User == User || e.Target?.Name == User)
             && (Key is null || e.Key == Key || e.SecondKey == Key)
-            && (Keys is null || (e.Key is { } first && Keys.Contains(first)) || (e.SecondKey is { } second && Keys.Contains(second)))
+            && (Keys is null || IsInKeys(e.Key) || IsInKeys(e.SecondKey))
             && (_namedLabel is null || LosesLabel(e, _namedLabel))
             && (Operation is null || e.Operation == Operation)
             && (Result is null || e.Result == Result)
@@ -45,6 +45,8 @@ public sealed record EntryFilter(
             && (From is null || e.Time >= From)
             && (Until is null || e.Time < Until);
     }
+
+    private bool IsInKeys(ulong? key) => key is { } handle && Keys!.Contains(handle);
 
     private static bool LosesLabel(EventRecord e, string namedLabel) =>
         e is { Operation: AuditOperation.DestroyObject or AuditOperation.ModifyObject, Result: 0 } && e.Detail.Contains(namedLabel, StringComparison.Ordinal);

@@ -28,8 +28,8 @@ public sealed record LogGap(string Log, GapCause Cause, string Text)
         var verb = cause == GapCause.UnknownEnd ? "may be" : "are";
 
         // The name of a machine comes from a log that may not be verified, and is shown on terminals.
-        var named = string.Concat(events.Select(letter => char.IsBetween(letter, ' ', '~') ? letter : '?'));
-        return new(log, cause, $"{named}{from}{to} {verb} missing: {reason.TrimEnd('.')}.")
+        var printableEvents = string.Concat(events.Select(letter => char.IsBetween(letter, ' ', '~') ? letter : '?'));
+        return new(log, cause, $"{printableEvents}{from}{to} {verb} missing: {reason.TrimEnd('.')}.")
         {
             Since = since ?? DateTimeOffset.MinValue,
             Until = until ?? DateTimeOffset.MaxValue,

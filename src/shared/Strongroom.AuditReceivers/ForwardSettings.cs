@@ -40,7 +40,10 @@ public sealed partial record ForwardSettings
     /// <summary>Only for syslog: the receiver's port, and its name, which its certificate must contain.</summary>
     [JsonIgnore]
     public DnsEndPoint EndPoint =>
-        new(To[..To.LastIndexOf(':')].Trim('[', ']'), int.Parse(To.AsSpan(To.LastIndexOf(':') + 1), System.Globalization.CultureInfo.InvariantCulture));
+        new(
+            host: To[..To.LastIndexOf(':')].Trim('[', ']'),
+            port: int.Parse(To.AsSpan(To.LastIndexOf(':') + 1), System.Globalization.CultureInfo.InvariantCulture)
+        );
 
     public IReceiver Connect((string Name, string Version) service) =>
         Kind == ForwardKind.Syslog ? new SyslogReceiver(EndPoint, Ca) : new OtlpReceiver(new Uri(To), Ca, service);

@@ -115,7 +115,7 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
         log.Acknowledge();
     }
 
-    // Returns false if the records must be sent in smaller batches.
+    // Returns false if a refused batch must be split. A single refused record is shortened, or else skipped.
     private async Task<bool> TrySendAsync(ForwardedMessage[] batch, CancellationToken cancel)
     {
         if (await receiver.SendAsync(batch, cancel) is not { } rejection)
@@ -165,6 +165,7 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
         report($"{name} has rejected {records}: {rejection.Cause}; rejected records stay in the log, and are not sent again");
     }
 
+    // Reports the cause if it is new, and returns the pause before the next attempt.
     private TimeSpan NoteFailure(string cause)
     {
         if (_failure != cause)

@@ -37,7 +37,7 @@ public static class OtlpAnswer
 
             return new((int)Math.Min(count, sent), Printable(partial?["errorMessage"]?.ToString() ?? "the collector gave no reason"));
         }
-        catch (Exception other) when (other is JsonException or InvalidOperationException or ArgumentException)
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or ArgumentException)
         {
             return null; // A success needs no body.
         }

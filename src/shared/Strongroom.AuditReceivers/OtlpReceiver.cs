@@ -82,11 +82,11 @@ internal sealed class OtlpReceiver(Uri to, string? caFile, (string Name, string 
 
     private static void WriteRecord(Utf8JsonWriter json, ForwardedMessage item)
     {
-        var severity = item.Severity == Severity.Informational ? Info : Warn;
+        var isInfo = item.Severity == Severity.Informational;
         json.WriteStartObject();
         json.WriteString("timeUnixNano", string.Create(CultureInfo.InvariantCulture, $"{AuditTime.ToMicroseconds(item.Time)}000"));
-        json.WriteNumber("severityNumber", severity);
-        json.WriteString("severityText", severity == Info ? "INFO" : "WARN");
+        json.WriteNumber("severityNumber", isInfo ? Info : Warn);
+        json.WriteString("severityText", isInfo ? "INFO" : "WARN");
         json.WriteStartObject("body");
         json.WriteString("stringValue", item.Operation);
         json.WriteEndObject();

@@ -4,10 +4,7 @@ using Strongroom.Files;
 
 namespace Strongroom.AuditReceivers;
 
-/// <summary>
-/// TLS options for connections to a receiver. They require TLS 1.2 or later, and a certificate that contains the receiver's name and is
-/// valid under the configured CA or those of the host.
-/// </summary>
+/// <summary>Requires TLS 1.2 or later, and a certificate for the receiver's name from its CA or the host's.</summary>
 internal static class ReceiverTrust
 {
     public static SslClientAuthenticationOptions Options(string? caFile) =>

@@ -13,7 +13,7 @@ internal static class ShortJson
     // A member gets this much even if there are very many, so that some of them stay readable.
     private const int MinShare = 128;
 
-    /// <summary>A shortened object has the member "shortenedFrom", with its original length in bytes.</summary>
+    /// <summary>Shortens an object that is too long, and adds "shortenedFrom" with its length in bytes.</summary>
     public static string Of(string json)
     {
         if (SizeOf(json) <= MaxBytes)

@@ -36,7 +36,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
     // The result is the timestamp at which the connection has ended.
     private Task<long>? _connectionEnd;
 
-    public bool MustRepeat => _unconfirmed.Count > 0 && _connectionEnd is null or { IsCompleted: true };
+    public bool MustRepeat => _unconfirmed.Count > 0 && (_connectionEnd is null || _connectionEnd.IsCompleted);
 
     public async Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
     {
@@ -133,6 +133,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         DropConfirmed(now);
     }
 
+    // Forgets the batches that count as read, and the oldest ones while the queue is too large.
     private void DropConfirmed(long now)
     {
         var size = _unconfirmed.Sum(batch => batch.Bytes.Length);

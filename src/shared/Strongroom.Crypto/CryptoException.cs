@@ -1,7 +1,4 @@
 namespace Strongroom.Crypto;
 
-/// <summary>
-/// libcrypto or the operating system failed in something that should always work. A wrong signature, tag or padding does not throw this: it
-/// is reported by the return value.
-/// </summary>
+/// <summary>libcrypto or the system failed. A wrong signature, tag or padding is a return value instead.</summary>
 public class CryptoException(string message) : Exception(message);

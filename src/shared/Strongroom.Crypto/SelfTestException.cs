@@ -1,9 +1,6 @@
 namespace Strongroom.Crypto;
 
-/// <summary>
-/// A known-answer test or a pairwise consistency test failed. Results of this process can't be trusted any more, so the code that catches
-/// this must stop the HSM.
-/// </summary>
+/// <summary>A known-answer or pairwise consistency test failed. Stop the HSM: its results can't be trusted.</summary>
 public sealed class SelfTestException(string test, string reason) : CryptoException($"Self-test '{test}' failed: {reason}")
 {
     /// <summary>Name of the failed test.</summary>

@@ -29,7 +29,8 @@ internal sealed record FileCipher(string Algorithm, int KeySize)
     {
         var isStream = Algorithm == "RC4";
         var cipher = CipherUtilities.GetCipher(isStream ? Algorithm : $"{Algorithm}/CBC/PKCS7");
-        if (!isStream && (iv.Length != cipher.GetBlockSize() || data.Length == 0 || data.Length % iv.Length != 0))
+        var hasValidLengths = isStream || (iv.Length == cipher.GetBlockSize() && data.Length > 0 && data.Length % iv.Length == 0);
+        if (!hasValidLengths)
         {
             throw new CryptographicException("its encrypted part has a wrong length");
         }

@@ -95,7 +95,7 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
         {
             return DerFormats.Of(pkcs8) == DerFormat.Pkcs8 ? PrivateKeyDer.Read(label, pkcs8) : null;
         }
-        catch (Exception other) when (other is KeyFileException || KeyFileReader.IsDamage(other))
+        catch (Exception unusable) when (unusable is KeyFileException || KeyFileReader.IsDamage(unusable))
         {
             return null;
         }
@@ -112,6 +112,7 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
         return reader.Keys switch
         {
             [{ IsUnchecked: true, Obstacle: { } mismatch }] => throw new CryptographicException(mismatch),
+            // The key is copied, because disposing the reader wipes its keys.
             [var key] when key.Type == type => key with { PrivateKey = [.. key.PrivateKey] },
             [var key] => throw new CryptographicException($"it is an {key.Kind} key"),
             [] when skipped is [var first, ..] => throw new CryptographicException(first.Reason),

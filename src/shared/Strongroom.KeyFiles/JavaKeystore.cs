@@ -49,7 +49,11 @@ internal sealed class JavaKeystore
             var certificateCount = tag == PrivateKeyTag ? ReadInt32() : 1; // A private key is followed by its chain.
             for (var index = 0; index < certificateCount; index++)
             {
-                _ = hasCertificateTypes ? ReadText() : null; // skips the type
+                if (hasCertificateTypes)
+                {
+                    ReadText(); // skips the type
+                }
+
                 Entries.Add(new(StoredEntry.Certificate, alias, Take(ReadInt32())));
             }
         }
@@ -96,17 +100,17 @@ internal sealed class JavaKeystore
 
         var mask = content[..HashSize];
         var key = content[HashSize..^HashSize];
-        for (var at = 0; at < key.Length; at++)
+        for (var index = 0; index < key.Length; index++)
         {
-            if (at % HashSize == 0)
+            if (index % HashSize == 0)
             {
                 Hash(passphrase, mask, mask);
             }
 
-            key[at] ^= mask[at % HashSize];
+            key[index] ^= mask[index % HashSize];
         }
 
-        Hash(passphrase, key, mask);
+        Hash(passphrase, key, mask); // Reuses the mask's buffer for the checksum.
         return CryptographicOperations.FixedTimeEquals(mask, content.AsSpan(^HashSize)) ? key : null;
     }
 

@@ -21,16 +21,16 @@ public static class Jwk
         {
             JsonComments.Blank(text);
             ReadMembers(path, text, members);
-            byte[] Need(string name) =>
+            byte[] Require(string name) =>
                 members.TryGetValue(name, out var text)
                     ? Decode(path, name, text)
                     : throw new KeyFileException($"{path}: the JWK has no \"{name}\"{ExplainMissing(name)}");
             return TextOf(members, "kty") switch
             {
-                "oct" => new ClearKey(Cko.SecretKey, secretType, Need("k")),
-                "RSA" => ToClearKey(path, Rsa(Need)),
-                "EC" => ToClearKey(path, Ec(path, TextOf(members, "crv"), Need)),
-                "OKP" when TextOf(members, "crv") == "Ed25519" => ToClearKey(path, Ed25519(members.ContainsKey("x") ? Need("x") : null, Need("d"))),
+                "oct" => new ClearKey(Cko.SecretKey, secretType, Require("k")),
+                "RSA" => ToClearKey(path, Rsa(Require)),
+                "EC" => ToClearKey(path, Ec(path, TextOf(members, "crv"), Require)),
+                "OKP" when TextOf(members, "crv") == "Ed25519" => ToClearKey(path, Ed25519(members.ContainsKey("x") ? Require("x") : null, Require("d"))),
                 _ => throw new KeyFileException($"{path}: this kty and crv can't be imported. Supported: RSA, EC, OKP with Ed25519, and oct"),
             };
         }
@@ -59,23 +59,23 @@ public static class Jwk
     {
         var json = new Utf8JsonReader(text, new JsonReaderOptions { MaxDepth = 8, AllowTrailingCommas = true });
         string? name = null;
-        var depth = 1; // the depth of the key's members: 1 in a single key, 3 in a set
+        var memberDepth = 1; // the depth of the key's members: 1 in a single key, 3 in a set
         var keyCount = 0;
         while (json.Read())
         {
             if (json.TokenType == JsonTokenType.StartArray && json.CurrentDepth == 1 && name == "keys")
             {
-                depth = 3;
+                memberDepth = 3;
             }
-            else if (json.TokenType == JsonTokenType.StartObject && json.CurrentDepth == 2 && depth == 3)
+            else if (json.TokenType == JsonTokenType.StartObject && json.CurrentDepth == 2 && memberDepth == 3)
             {
                 keyCount++;
             }
-            else if (json.TokenType == JsonTokenType.PropertyName && json.CurrentDepth == depth)
+            else if (json.TokenType == JsonTokenType.PropertyName && json.CurrentDepth == memberDepth)
             {
                 name = json.GetString();
             }
-            else if (json.TokenType == JsonTokenType.String && json.CurrentDepth == depth && keyCount <= 1)
+            else if (json.TokenType == JsonTokenType.String && json.CurrentDepth == memberDepth && keyCount <= 1)
             {
                 if (!members.TryAdd(name!, json.ValueSpan.ToArray()))
                 {
@@ -84,7 +84,7 @@ public static class Jwk
             }
         }
 
-        if (depth == 3 && keyCount != 1)
+        if (memberDepth == 3 && keyCount != 1)
         {
             throw new KeyFileException(
                 $"{path} is a JWK set of {keyCount} keys; one is imported at a time. Save it as a file of its own: jq '.keys[0]' {path} > KEY.jwk"

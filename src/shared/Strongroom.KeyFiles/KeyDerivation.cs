@@ -32,6 +32,8 @@ internal sealed record KeyDerivation(Func<byte[], int, byte[]> Derive, int? KeyS
 
         var keySize = ReadKeySize(fields);
         var hash = fields.HasData ? HashOf(fields.ReadSequence()) : "SHA1";
+
+        // .NET's PBKDF2 lacks MD5 and SHA-224, so BouncyCastle computes those.
         return hash is "SHA1" or "SHA256" or "SHA384" or "SHA512"
             ? new((passphrase, size) => Rfc2898DeriveBytes.Pbkdf2(passphrase, salt, cost, new(hash), size), keySize)
             : new((passphrase, size) => Run(new Pkcs5S2ParametersGenerator(DigestUtilities.GetDigest(hash)), passphrase, salt, cost, size), keySize);

@@ -51,8 +51,8 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
     private void CheckKeysWith(byte[][] publicKeys)
     {
         var statedCoordinates = publicKeys.Select(PublicKeyDer.CoordinateOf).OfType<string>().ToHashSet();
-        var withSecret = found.Keys[_countsBefore.Keys..].Select(key => PublicKeyDer.CoordinateOf(key.PublicKey));
-        var lengthsWithoutSecret = statedCoordinates.Except(withSecret).Select(x => x!.Length).ToHashSet();
+        var coordinatesWithSecret = found.Keys[_countsBefore.Keys..].Select(key => PublicKeyDer.CoordinateOf(key.PublicKey));
+        var lengthsWithoutSecret = statedCoordinates.Except(coordinatesWithSecret).Select(x => x!.Length).ToHashSet();
         for (var index = _countsBefore.Keys; index < found.Keys.Count; index++)
         {
             if (found.Keys[index] is not { IsUnchecked: true } key || PublicKeyDer.CoordinateOf(key.PublicKey) is not { } coordinate)
@@ -198,7 +198,11 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
                 var signedData = new AsnReader(DerFormats.Fields(block)[1], AsnEncodingRules.BER).PeekContentBytes();
                 var parts = DerFormats.Fields(signedData);
                 var hasCrls = parts.Exists(part => part.Span is [0xA1, not 0, ..]); // SignedData's field [1], not empty
-                _others.AddRange(hasCrls ? [(path, "CRL", null)] : []);
+                if (hasCrls)
+                {
+                    _others.Add((path, "CRL", null));
+                }
+
                 break;
             case DerFormat.Pkcs12:
                 _conversion = ["openssl", "pkcs12", "-legacy", "-in", path, "-out", "NEW.pem"];
@@ -218,7 +222,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         }
     }
 
-    private void ReadEntry(StoredEntry entry, string ifLocked, params string[] remedy) => Guard(entry.Kind, entry.Alias ?? path, () =>
+    private void ReadEntry(StoredEntry entry, string reasonIfLocked, params string[] remedy) => Guard(entry.Kind, entry.Alias ?? path, () =>
         {
             if (entry.Kind == StoredEntry.Certificate)
             {
@@ -238,7 +242,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
             }
             else
             {
-                Report(new(entry.Kind, entry.Alias ?? path, ifLocked, remedy));
+                Report(new(entry.Kind, entry.Alias ?? path, reasonIfLocked, remedy));
             }
         });
 

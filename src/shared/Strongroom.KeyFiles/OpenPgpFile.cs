@@ -53,6 +53,7 @@ internal static class OpenPgpFile
     /// <summary>Returns the key id as gpg prints it with --keyid-format long.</summary>
     public static string IdOf(SecretKeyPacket key)
     {
+        // The id is the last 8 bytes of the fingerprint: the SHA-1 of 0x99, the length and the public key.
         var content = key.PublicKeyPacket.GetEncodedContents();
         var fingerprint = CryptographicOperations.HashData(HashAlgorithmName.SHA1, [0x99, (byte)(content.Length >> 8), (byte)content.Length, .. content]);
         return Convert.ToHexString(fingerprint[^8..]);
@@ -142,9 +143,9 @@ internal static class OpenPgpFile
         aes.Key = PgpUtilities.MakeKeyFromPassPhraseUtf8(key.EncAlgorithm, key.S2k, passphrase).GetKey();
         byte[] wholeBlocks = [.. data, .. new byte[Block - (data.Length % Block)]];
         var plain = aes.DecryptCfb(wholeBlocks, key.GetIV(), PaddingMode.None, 8 * Block);
-        var end = data.Length - SHA1.HashSizeInBytes;
-        var isIntact =
-            end > 0 && CryptographicOperations.HashData(HashAlgorithmName.SHA1, plain.AsSpan(0, end)).AsSpan().SequenceEqual(plain.AsSpan(end..data.Length));
+        var keyEnd = data.Length - SHA1.HashSizeInBytes;
+        byte[] HashKey() => CryptographicOperations.HashData(HashAlgorithmName.SHA1, plain.AsSpan(0, keyEnd));
+        var isIntact = keyEnd > 0 && HashKey().AsSpan().SequenceEqual(plain.AsSpan(keyEnd..data.Length));
         return isIntact ? plain : null;
     }
 

@@ -86,8 +86,8 @@ internal static class LoginPages
 
     public static async Task<Reply> LogOutAsync(Visit visit)
     {
-        var ended = visit.IsLoggedIn ? visit.Session : null;
-        await visit.Site.Sessions.EndAsync(session => session == ended);
+        var endedSession = visit.IsLoggedIn ? visit.Session : null;
+        await visit.Site.Sessions.EndAsync(session => session == endedSession);
         Cookies.Session.Delete(visit);
         if (visit.Site.Settings.Provider is not null)
         {
@@ -95,10 +95,14 @@ internal static class LoginPages
         }
 
         // The session has ended, even if that can't be logged.
-        var logging = ended is null ? Task.CompletedTask : visit.CallsOf(ended).CallAsync("signin:ConsoleLogout", [], ended.Region, visit.Cancel);
+        var logging = endedSession is null
+            ? Task.CompletedTask
+            : visit.CallsOf(endedSession).CallAsync("signin:ConsoleLogout", [], endedSession.Region, visit.Cancel);
         await logging.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // End the session's temporary credentials, and tell the person if that failed.
         visit.Site.Credentials.Follow(visit.Site.Sessions, visit.Site.Time.GetUtcNow());
-        if (ended is not null && visit.Site.Credentials.Has(ended))
+        if (endedSession is not null && visit.Site.Credentials.Has(endedSession))
         {
             throw new RefusedException(
                 "You are logged out, but your temporary credentials still work, because this machine can't store changes. The console keeps trying to end them."

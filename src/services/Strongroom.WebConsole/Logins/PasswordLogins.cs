@@ -46,7 +46,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
 
     public void Delete(string userId) => _records.Change(all => all.Without(Logins, login => login.UserId == userId));
 
-    /// <param name="totpKey">Null keeps the user's key.</param>
+    /// <summary>Replaces the user's password. A null TOTP key keeps the old key, and needs no code.</summary>
     /// <exception cref="RefusedException">The password is weak or too long, or the code does not belong to the new key.</exception>
     internal void Set(string userId, string password, byte[]? totpKey, string code)
     {
@@ -56,15 +56,15 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         var hash = Hash(TypedText.Normalize(System.Text.Encoding.UTF8.GetBytes(password)), salt, Iterations);
         _records.Change(all =>
         {
-            var old = Find(all, userId).MaxBy(login => login.LastStep); // the one with which the user has last logged in
+            var lastUsed = Find(all, userId).MaxBy(login => login.LastStep);
             var isWrongCode = step == 0;
-            var key = totpKey ?? old?.TotpKey;
+            var key = totpKey ?? lastUsed?.TotpKey;
             if (isWrongCode || key is null)
             {
                 throw new RefusedException("The code is wrong. Check the key in your app, and your device's clock.");
             }
 
-            var created = new Login(userId, salt, Iterations, hash, key, step ?? old!.LastStep, 0, default) { Machine = _records.Machine };
+            var created = new Login(userId, salt, Iterations, hash, key, step ?? lastUsed!.LastStep, 0, default) { Machine = _records.Machine };
             return all.Without(Logins, login => login.UserId == userId).With(Logins, created);
         });
     }
@@ -120,6 +120,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         return false;
     }
 
+    // Returns whether both factors are right. Uses & and |, so that the time does not show which one is wrong.
     private bool CountAttempt(Login stored, byte[] hash, string code)
     {
         var now = time.GetUtcNow();
@@ -136,14 +137,14 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
             }
 
             var step = Totp.Check(login.TotpKey, code, now); // 0 if the code is wrong
-            var isPassword = CryptographicOperations.FixedTimeEquals(hash, login.Hash);
-            isRight = isPassword & (step > login.LastStep);
+            var isPasswordRight = CryptographicOperations.FixedTimeEquals(hash, login.Hash);
+            isRight = isPasswordRight & (step > login.LastStep);
             if (isRight)
             {
                 return all.With(Logins, login with { LastStep = step, Failures = 0 });
             }
 
-            var isPartlyRight = isPassword | (step != 0);
+            var isPartlyRight = isPasswordRight | (step != 0);
             return all.With(Logins, isPartlyRight ? login with { Failures = login.Failures + 1, Failed = now } : login);
         });
         return isRight;

@@ -55,11 +55,12 @@ internal sealed class Provider(ProviderSettings settings) : IDocumentRetriever, 
         return await SendAsync(request, cancel);
     }
 
-    public async Task<(string Id, string Access)> RedeemAsync(OpenIdConnectConfiguration found, OpenIdConnectMessage grant, CancellationToken cancel)
+    public async Task<(string Id, string Access)> RedeemAsync(OpenIdConnectConfiguration discovered, OpenIdConnectMessage grant, CancellationToken cancel)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, Protected(found.TokenEndpoint));
-        var methods = found.TokenEndpointAuthMethodsSupported;
-        if (settings.ClientSecret is { } secret && (methods.Contains("client_secret_basic") || !methods.Contains("client_secret_post")))
+        using var request = new HttpRequestMessage(HttpMethod.Post, Protected(discovered.TokenEndpoint));
+        var methods = discovered.TokenEndpointAuthMethodsSupported;
+        var prefersBasic = methods.Contains("client_secret_basic") || !methods.Contains("client_secret_post");
+        if (settings.ClientSecret is { } secret && prefersBasic)
         {
             // RFC 6749 2.3.1
             var credentials = $"{Uri.EscapeDataString(settings.ClientId)}:{Uri.EscapeDataString(secret)}";

@@ -16,7 +16,8 @@ internal static class Totp
     public static string TextOf(byte[] key)
     {
         var bits = Enumerable.Range(0, key.Length * 8).Select(bit => (key[bit / 8] >> (7 - (bit % 8))) & 1);
-        return string.Concat(bits.Chunk(5).Select(five => Base32[five.Aggregate((value, bit) => (value * 2) + bit)]));
+        var digits = bits.Chunk(5).Select(fiveBits => fiveBits.Aggregate((value, bit) => (value * 2) + bit));
+        return string.Concat(digits.Select(digit => Base32[digit]));
     }
 
     public static long StepOf(DateTimeOffset time) => time.ToUnixTimeSeconds() / 30;

@@ -4,10 +4,8 @@ using Strongroom.WebConsole.Clusters;
 
 namespace Strongroom.WebConsole.Logins;
 
-/// <summary>
-/// Ends the sessions of users and roles that were deleted or revoked, and the cluster logins of people who have lost the permission. A waiting change ends with
-/// its cluster login.
-/// </summary>
+/// <summary>Ends the sessions of deleted or revoked identities, and cluster logins that lost their permission.</summary>
+/// <remarks>A waiting change ends with its cluster login.</remarks>
 internal static class Withdrawals
 {
     private static readonly TimeSpan SweepWithin = TimeSpan.FromSeconds(5);

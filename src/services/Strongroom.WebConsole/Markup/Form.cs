@@ -4,7 +4,7 @@ namespace Strongroom.WebConsole.Markup;
 /// <remarks>The attribute data-needs names a button's action for <see cref="ForbiddenActions"/>. If it is empty, the form names the action.</remarks>
 internal static class Form
 {
-    /// <summary>The field with the mark of <see cref="Confirm"/>.</summary>
+    /// <summary>The field in which <see cref="Confirm"/> identifies the preview that the person saw.</summary>
     public const string Seen = "seen";
 
     /// <param name="buttons">From <see cref="Submit"/>.</param>
@@ -30,7 +30,7 @@ internal static class Form
     /// <summary>Like <see cref="Dialog(string, string, string, Html[])"/>, for operations that destroy something or take access away.</summary>
     public static Html Danger(string text, string title, string action, params Html?[] fields) => Dialog(text, "danger", title, action, fields);
 
-    /// <summary>A button that sends the request's form again, with a mark of what the person has seen.</summary>
+    /// <summary>A button that resends the request's form. The mark identifies the preview that was shown.</summary>
     public static Html Confirm(Visit visit, string action, string mark)
     {
         var fields = visit.Form.Where(field => field.Key != Seen);

@@ -24,7 +24,8 @@ internal static class Frame
             return Around(Outside(page), page, visit);
         }
 
-        var regions = await RegionMenu.OfAsync(visit, Array.Find(Sections, row => row.Name == page.Section).Address);
+        var section = Array.Find(Sections, row => row.Name == page.Section);
+        var regions = await RegionMenu.OfAsync(visit, section.Address);
         return Around(Inside(page, visit, regions, await MenuAsync(page, visit)), page, visit);
     }
 

@@ -22,18 +22,18 @@ internal readonly record struct ListPage(int Number, int Size)
         int[] numbers = [.. candidates.Where(page => page >= 1 && page <= last).Distinct().Order()];
         var links = Join(
             When(current > 1, LinkButton(Address(Math.Min(current - 1, last)), "Previous page")),
-            When(last > 1, Join(numbers.Select(Numbered))),
+            When(last > 1, Join(numbers.Select(PageLink))),
             When(current < last, LinkButton(Address(current + 1), "Next page"))
         );
         return $"""<div class="actions pager">{Quiet(range + Count(count, thing))}{links}</div>""";
 
         string Address(int number) => addressOf(number.ToString(CultureInfo.InvariantCulture));
 
-        Html Numbered(int number)
+        Html PageLink(int number)
         {
             var gap = When(number > 1 && !numbers.Contains(number - 1), Quiet("…"));
-            var mark = When(number == current, $" aria-current=\"page\"");
-            return $"""{gap}<a class="button" href="{Address(number)}" aria-label="Page {number}"{mark}>{Count(number)}</a>""";
+            var currentAttribute = When(number == current, $" aria-current=\"page\"");
+            return $"""{gap}<a class="button" href="{Address(number)}" aria-label="Page {number}"{currentAttribute}>{Count(number)}</a>""";
         }
     }
 }

@@ -14,8 +14,11 @@ internal static partial class RegionLinks
             .Replace("role=\"search\">", $"role=\"search\">{Field.Hidden("region", region)}", StringComparison.Ordinal);
 
     /// <summary>Returns an address with a region, unless it already names one.</summary>
-    public static string With(string address, string region, string separator = "&") =>
-        NamesRegion().IsMatch(address) ? address : $"{address}{(address.Contains('?', StringComparison.Ordinal) ? separator : "?")}region={region}";
+    public static string With(string address, string region, string separator = "&")
+    {
+        var delimiter = address.Contains('?', StringComparison.Ordinal) ? separator : "?";
+        return NamesRegion().IsMatch(address) ? address : $"{address}{delimiter}region={region}";
+    }
 
     // Addresses of other sites have a colon, and places within the page have #.
     [GeneratedRegex("(<a [^>]*?href|<form [^>]*?action| formaction)=\"([^\"#:]*)\"")]

@@ -10,8 +10,8 @@ internal static class RegionMenu
     {
         var others = (await ListAsync(visit)).Where(region => region != visit.Region);
         var buttons = others.Select(region => Form.Button(region, To("account/region", ("to", region), ("next", section))));
-        var typed = Form.Of(To("account/region", ("next", section)), Form.Submit("Change region", style: ""), Field.Text("Another region", "region"));
-        return $"""<details class="regions"><summary>{Quiet("Region")} {visit.Region}</summary><div>{buttons}{typed}</div></details>""";
+        var otherRegionForm = Form.Of(To("account/region", ("next", section)), Form.Submit("Change region", style: ""), Field.Text("Another region", "region"));
+        return $"""<details class="regions"><summary>{Quiet("Region")} {visit.Region}</summary><div>{buttons}{otherRegionForm}</div></details>""";
     }
 
     /// <summary>Returns the regions that are in use, and that of the page.</summary>
@@ -30,6 +30,7 @@ internal static class RegionMenu
         }
 
         visit.Session.ChangeRegion(region);
-        return Task.FromResult<Reply>(new Done(To(Frame.IsSection(visit["next"]) ? visit["next"] : "./", ("region", region))));
+        var section = Frame.IsSection(visit["next"]) ? visit["next"] : "./";
+        return Task.FromResult<Reply>(new Done(To(section, ("region", region))));
     }
 }

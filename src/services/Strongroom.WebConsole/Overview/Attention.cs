@@ -49,9 +49,9 @@ internal static class Attention
             yield return (true, $"The key store {store.Text("CustomKeyStoreName")} can't connect.", "See what to do", "stores");
         }
 
-        if (data.EndingKeys is { } ending && ending > 0)
+        if (data.EndingKeys > 0)
         {
-            yield return (false, $"{Count(ending, "key")} will be deleted.", "See the keys", To("keys", ("state", "PendingDeletion")));
+            yield return (false, $"{Count(data.EndingKeys.Value, "key")} will be deleted.", "See the keys", To("keys", ("state", "PendingDeletion")));
         }
 
         if (violations is not null)

@@ -8,7 +8,7 @@ internal static class DeploymentPicture
     public static async Task<Html> OfAsync(Visit visit, OverviewData data)
     {
         var clusters = data.Clusters ?? [];
-        var others = data.PartsOf("store").Select(store => store.Text("Cluster")).Except(clusters.Select(cluster => cluster.Id));
+        var unlistedIds = data.PartsOf("store").Select(store => store.Text("Cluster")).Except(clusters.Select(cluster => cluster.Id));
         List<Html> regions = [];
         foreach (var region in await RegionMenu.ListAsync(visit))
         {
@@ -16,7 +16,7 @@ internal static class DeploymentPicture
             regions.Add(Region(region, data, keys));
         }
 
-        Html[] boxes = [.. clusters.Select(cluster => Cluster(cluster, data)), .. others.Select(id => OtherCluster(id, data))];
+        Html[] boxes = [.. clusters.Select(cluster => Cluster(cluster, data)), .. unlistedIds.Select(id => OtherCluster(id, data))];
         var noClusters = Link("clusters", "There are no clusters yet for your account in this region.");
         Html?[] tiers =
         [
@@ -53,7 +53,7 @@ internal static class DeploymentPicture
         Html Hsm(JsonNode hsm)
         {
             var live = cluster.IsNew ? null : data.PartsOf("hsm").FirstOrDefault(part => part.Text("Name") == hsm.Text("HsmId"));
-            var source = hsm.Text("State") == "ACTIVE" ? live ?? hsm : hsm;
+            var source = live is not null && hsm.Text("State") == "ACTIVE" ? live : hsm;
             return Node(cluster.Address(), hsm.Text("HsmId"), Badge(source.Text("State")));
         }
     }

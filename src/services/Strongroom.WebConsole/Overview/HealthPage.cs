@@ -20,13 +20,12 @@ internal static class HealthPage
 
     private static string NameOf(JsonNode part) => (part.Text("Kind") == "backups" ? "Backups in " : "") + part.Text("Name");
 
-    private static Html Problem(JsonNode finding) =>
-        Card(
-            finding.Text("Summary"),
-            Join(
-                H($"<p><code>{finding.Text("Code")}</code> {finding.Text("Text")}</p>"),
-                When(finding["Remedy"] is not null, Join(Hint("On the deployment's machine:"), Code(finding.Text("Remedy"))))
-            ),
-            finding.Flag("IsFault") ? Badge("Fault", "bad") : Badge(finding.Flag("IsNote") ? "Note" : "Warning")
-        );
+    private static Html Problem(JsonNode finding)
+    {
+        var description = H($"<p><code>{finding.Text("Code")}</code> {finding.Text("Text")}</p>");
+        var remedy = Join(Hint("On the deployment's machine:"), Code(finding.Text("Remedy")));
+        var milderLevel = finding.Flag("IsNote") ? "Note" : "Warning";
+        var badge = finding.Flag("IsFault") ? Badge("Fault", "bad") : Badge(milderLevel);
+        return Card(finding.Text("Summary"), Join(description, When(finding["Remedy"] is not null, remedy)), badge);
+    }
 }

@@ -24,6 +24,7 @@ internal static class OverviewPage
         return new Page(Section, Section, body) { Commands = data.Report is null ? [] : ["strongroom status", "strongroom doctor", "strongroom usage show"] };
     }
 
+    // Shown instead of the deployment's report: recent changes to a person with tasks, usable keys to all others.
     private static async Task<Html?> WorkAsync(Visit visit, bool hasTasks)
     {
         if (!hasTasks)

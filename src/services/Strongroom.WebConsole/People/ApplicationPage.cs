@@ -24,7 +24,8 @@ internal static class ApplicationPage
             ("HSM keys", "hsm", application["CryptoUser"] is not null, HsmKeysAsync),
         ];
         var shown = tabs.FirstOrDefault(tab => tab.Tab == visit["tab"], tabs[0]);
-        var menu = Tabs(shown.Name, [.. from tab in tabs where tab.IsOffered || tab.Tab == shown.Tab select (tab.Name, AddressOf(visit, tab.Tab))]);
+        var offered = tabs.Where(tab => tab.IsOffered || tab.Tab == shown.Tab);
+        var menu = Tabs(shown.Name, [.. offered.Select(tab => (tab.Name, AddressOf(visit, tab.Tab)))]);
         return new Page(PeoplePage.Section, name, Join(menu, await CardAsync(shown.Name, () => shown.Show(visit, application))))
         {
             Parent = ("Applications", "applications"),
@@ -39,9 +40,9 @@ internal static class ApplicationPage
 
     private static async Task<Html> CredentialsAsync(Visit visit, JsonObject application)
     {
-        var ofHsm = await AskHsmAsync(visit, application);
-        List<Credential> credentials = [.. ofHsm?.Credentials ?? [], .. application.Items("Credentials").Select(Read)];
-        var isIncomplete = application["CryptoUser"] is not null && ofHsm is null;
+        var cryptoUser = await AskHsmAsync(visit, application);
+        List<Credential> credentials = [.. cryptoUser?.Credentials ?? [], .. application.Items("Credentials").Select(Read)];
+        var needsClusterLogin = application["CryptoUser"] is not null && cryptoUser is null;
         var rows = credentials.Select(entry =>
             new[]
             {
@@ -54,7 +55,7 @@ internal static class ApplicationPage
         );
         var table = Table(["Credential", "Name", "State", "Last used", "Ends"], rows, "The application has no credential.");
         var hint = LoginHint(application, "The application also has a crypto user. To see its credentials");
-        return Join(When(isIncomplete, hint), When(credentials.Count > 0 || !isIncomplete, table));
+        return Join(When(needsClusterLogin, hint), When(credentials.Count > 0 || !needsClusterLogin, table));
 
         static Credential Read(JsonNode entry) =>
             new(entry.Text("Kind"), entry.Text("Name"))

@@ -18,14 +18,14 @@ internal static class DeletionPreview
         }
 
         List<JsonNode> keys = [];
-        List<string> gaps = [];
+        List<string> warnings = [];
         foreach (var region in await RegionMenu.ListAsync(visit))
         {
             try
             {
-                var found = await visit.CallAsync("kms", "ListKeyAccess", new() { ["PrincipalType"] = kind, ["PrincipalName"] = visit.Id }, region);
-                keys.AddRange(found.Items("Keys"));
-                gaps.AddRange(GapsOf(found, region));
+                var access = await visit.CallAsync("kms", "ListKeyAccess", new() { ["PrincipalType"] = kind, ["PrincipalName"] = visit.Id }, region);
+                keys.AddRange(access.Items("Keys"));
+                warnings.AddRange(GapsOf(access, region));
             }
             catch (RefusedException missing) when (missing.Code == "NotFoundException")
             {
@@ -35,24 +35,24 @@ internal static class DeletionPreview
             catch (RefusedException failure)
             {
                 // People must be able to delete a compromised user while the KMS does not serve.
-                gaps.Add($"The keys in {region} were not checked. {failure.Message}");
+                warnings.Add($"The keys in {region} were not checked. {failure.Message}");
             }
         }
 
         // The confirmation sends this hash back. If the effect has changed since, the person is asked again.
-        var mark = Logins.Secrets.Hash($"{string.Concat(keys)}{gaps.Count}");
-        if ((keys is [] && gaps is []) || visit["seen"] == mark)
+        var previewHash = Logins.Secrets.Hash($"{string.Concat(keys)}{warnings.Count}");
+        if ((keys is [] && warnings is []) || visit["seen"] == previewHash)
         {
             return null;
         }
 
         var rows = keys.OrderByDescending(key => NamedIn(key).Length > 0).Take(MaxShown).Select(key => Row(visit, key));
-        var atLeast = gaps is [] ? "" : "at least ";
+        var atLeast = warnings is [] ? "" : "at least ";
         var effect = keys is [] ? "may affect keys" : $"affects {atLeast}{Count(keys.Count, "key")}";
         return new Fragment(
             Join(
                 Notice("warn", $"Nothing is deleted yet. This deletion {effect} of this account."),
-                Join(gaps.Select(gap => Hint(gap))),
+                Join(warnings.Select(warning => Hint(warning))),
                 When(keys.Count > 0, Table(["Key", "Named in", "Loses"], rows, empty: "")),
                 When(kind == "User", Hint("The user also loses the keys of the roles that they can assume. These are not listed.")),
                 When(keys.Count > MaxShown, Hint($"The table shows the first {MaxShown} keys.")),
@@ -60,24 +60,24 @@ internal static class DeletionPreview
                     PeoplePage.Change(kind, "Delete" + kind, visit.Id),
                     Form.Submit("Confirm", "primary danger"),
                     Field.Hidden("confirmation", visit["confirmation"]),
-                    Field.Hidden("seen", mark)
+                    Field.Hidden("seen", previewHash)
                 )
             )
         );
     }
 
-    private static IEnumerable<string> GapsOf(JsonObject found, string region)
+    private static IEnumerable<string> GapsOf(JsonObject access, string region)
     {
-        var hidden = found.Number("Hidden");
+        var hidden = access.Number("Hidden");
         if (hidden > 0)
         {
             yield return $"To check {Count(hidden, "more key")} in {region}, you need kms:GetKeyPolicy and kms:ListGrants.";
         }
 
-        var rest = found.Number("Unchecked");
-        if (rest > 0)
+        var skipped = access.Number("Unchecked");
+        if (skipped > 0)
         {
-            yield return $"{region} has too many keys to check them all. The KMS left out {Count(rest, "key")}.";
+            yield return $"{region} has too many keys to check them all. The KMS left out {Count(skipped, "key")}.";
         }
     }
 

@@ -18,33 +18,34 @@ internal static class IdentityPage
     {
         var kind = PeoplePage.KindOf(visit);
         var name = visit.Id;
-        var word = kind.ToLowerInvariant();
-        var shown = await visit.IamAsync("Get" + kind, new() { [kind + "Name"] = name });
+        var kindInLowerCase = kind.ToLowerInvariant();
+        var identity = await visit.IamAsync("Get" + kind, new() { [kind + "Name"] = name });
+        Html[] groupLinks = [.. identity.Texts("Groups").Select(group => Link(PeoplePage.AddressOf("Group", group), group))];
         var facts = Facts(
-            ("ARN", Id(shown.Text("Arn"))),
-            ("Unique id", Id(shown.Text("Id"))),
-            ("Created", Time(shown.Moment("Created"))),
-            ("Longest session", When(kind == "Role", $"{Count(shown.Number("MaxSessionDuration") / 60)} minutes")),
-            ("Managed policies", shown.Texts("Attached") is [_, ..] attached ? Actions([.. attached.Select(arn => Id(arn))]) : null),
-            ("Groups", shown.Texts("Groups") is [_, ..] groups ? Actions([.. groups.Select(group => Link(PeoplePage.AddressOf("Group", group), group))]) : null)
+            ("ARN", Id(identity.Text("Arn"))),
+            ("Unique id", Id(identity.Text("Id"))),
+            ("Created", Time(identity.Moment("Created"))),
+            ("Longest session", When(kind == "Role", $"{Count(identity.Number("MaxSessionDuration") / 60)} minutes")),
+            ("Managed policies", identity.Texts("Attached") is [_, ..] attached ? Actions([.. attached.Select(arn => Id(arn))]) : null),
+            ("Groups", When(groupLinks.Length > 0, Actions(groupLinks)))
         );
         var parts = kind switch
         {
-            "User" => Join(AccessKeys(name, shown), await CardAsync("Console login", () => LoginAsync(visit, name))),
-            "Group" => Members(name, shown),
-            _ => TrustPolicy(name, shown.Text("Trust")),
+            "User" => Join(AccessKeys(name, identity), await CardAsync("Console login", () => LoginAsync(visit, name))),
+            "Group" => Members(name, identity),
+            _ => TrustPolicy(name, identity.Text("Trust")),
         };
         var sessionsOfRole = $":{visit.Session.Person.Account}:assumed-role/{name}/";
-        var userFilter = kind == "Role" ? sessionsOfRole : shown.Text("Arn");
+        var userFilter = kind == "Role" ? sessionsOfRole : identity.Text("Arn");
         var hasActivity = kind != "Group" && await visit.MayAsync("cloudtrail:LookupEvents");
         var fields = Join(Hint("All access that it has or gives ends at once."), Field.Confirmation(name));
-        var deletion = PeoplePage.Change(kind, "Delete" + kind, name);
-        var delete = Form.Danger($"Delete {word}", $"Delete the {word} {name}?", deletion, fields);
-        return new Page(PeoplePage.Section, name, Join(Card("Details", facts), Policies(kind, name, shown), parts))
+        var deleteAddress = PeoplePage.Change(kind, "Delete" + kind, name);
+        var delete = Form.Danger($"Delete {kindInLowerCase}", $"Delete the {kindInLowerCase} {name}?", deleteAddress, fields);
+        return new Page(PeoplePage.Section, name, Join(Card("Details", facts), Policies(kind, name, identity), parts))
         {
             Parent = (kind + "s", To("people", ("kind", kind))),
             Actions = [When(hasActivity, LinkButton(To("activity", ("user", userFilter)), "Activity")), delete],
-            Commands = [$"strongroom iam {word} show {ShellWord.Quote(name)}", "strongroom iam policy list --json"],
+            Commands = [$"strongroom iam {kindInLowerCase} show {ShellWord.Quote(name)}", "strongroom iam policy list --json"],
         };
     }
 
@@ -57,14 +58,14 @@ internal static class IdentityPage
         return Card("Trust policy", Code(trust), Form.Dialog("Change trust policy", "Change the trust policy", update, editor));
     }
 
-    private static Html Policies(string kind, string name, JsonNode shown)
+    private static Html Policies(string kind, string name, JsonNode identity)
     {
-        var put = PeoplePage.Change(kind, $"Put{kind}Policy", name);
-        var empty = shown.Texts("Attached") is [] ? "There are no policies." : "There are only managed policies.";
-        var table = Table(["Policy", "Actions"], shown.Items("Policies").Select(Row), empty);
+        var putAddress = PeoplePage.Change(kind, $"Put{kind}Policy", name);
+        var empty = identity.Texts("Attached") is [] ? "There are no policies." : "There are only managed policies.";
+        var table = Table(["Policy", "Actions"], identity.Items("Policies").Select(Row), empty);
         var newName = Field.Text("Name", "item", hint: "A policy with the same name is replaced.");
-        var add = Form.Dialog("Add policy", "Add a policy", put, newName, Editor(FirstPolicy));
-        return Card("Policies", shown["Policies"] is null ? Needs($"Get{kind}Policy") : table, add);
+        var add = Form.Dialog("Add policy", "Add a policy", putAddress, newName, Editor(FirstPolicy));
+        return Card("Policies", identity["Policies"] is null ? Needs($"Get{kind}Policy") : table, add);
 
         static Html Editor(string document) => Field.Editor("Policy in JSON", "document", document, rows: 16);
 
@@ -72,21 +73,21 @@ internal static class IdentityPage
         {
             var title = policy.Text("Name");
             var document = policy.Text("Document");
-            var change = Form.Dialog("Change policy", $"Change {title}", put, Field.Hidden("item", title), Editor(document));
-            var deletion = PeoplePage.Change(kind, $"Delete{kind}Policy", name, title);
-            var delete = Form.Danger("Delete policy", $"Delete the policy {title}?", deletion, Code(document));
+            var change = Form.Dialog("Change policy", $"Change {title}", putAddress, Field.Hidden("item", title), Editor(document));
+            var deleteAddress = PeoplePage.Change(kind, $"Delete{kind}Policy", name, title);
+            var delete = Form.Danger("Delete policy", $"Delete the policy {title}?", deleteAddress, Code(document));
             return [H($"{title}<details><summary>Show the policy</summary>{Code(document)}</details>"), Actions(change, delete)];
         }
     }
 
-    private static Html AccessKeys(string name, JsonNode shown)
+    private static Html AccessKeys(string name, JsonNode user)
     {
-        var rows = shown.Items("AccessKeys").Select(key => AccessKeyRow(name, key));
+        var rows = user.Items("AccessKeys").Select(key => AccessKeyRow(name, key));
         var table = Table(["Access key", "State", "Created", "Last used", "Actions"], rows, "The user has no access keys.");
         var hint = Hint("Programs sign their requests with it. Its secret is shown only once.");
-        var creation = PeoplePage.Change("User", "CreateAccessKey", name);
-        var create = Form.Dialog("Create access key", $"Create an access key for {name}", creation, hint);
-        return Card("Access keys", shown["AccessKeys"] is null ? Needs("ListAccessKeys") : table, create);
+        var createAddress = PeoplePage.Change("User", "CreateAccessKey", name);
+        var create = Form.Dialog("Create access key", $"Create an access key for {name}", createAddress, hint);
+        return Card("Access keys", user["AccessKeys"] is null ? Needs("ListAccessKeys") : table, create);
     }
 
     private static Html?[] AccessKeyRow(string name, JsonNode key)
@@ -123,11 +124,11 @@ internal static class IdentityPage
         return Join(state, Actions(create, remove));
     }
 
-    private static Html Members(string name, JsonNode shown)
+    private static Html Members(string name, JsonNode iamGroup)
     {
-        var table = Table(["User", "Action"], shown.Texts("Members").Select(Row), "The group has no members.");
-        var addition = PeoplePage.Change("Group", "AddUserToGroup", name);
-        return Card("Members", table, Form.Dialog("Add member", $"Add a member to {name}", addition, Field.Text("User", "item")));
+        var table = Table(["User", "Action"], iamGroup.Texts("Members").Select(Row), "The group has no members.");
+        var addAddress = PeoplePage.Change("Group", "AddUserToGroup", name);
+        return Card("Members", table, Form.Dialog("Add member", $"Add a member to {name}", addAddress, Field.Text("User", "item")));
 
         Html?[] Row(string user) =>
             [Link(PeoplePage.AddressOf("User", user), user), Form.Button("Remove from group", PeoplePage.Change("Group", "RemoveUserFromGroup", name, user))];

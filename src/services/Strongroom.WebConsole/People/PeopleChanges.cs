@@ -29,13 +29,13 @@ internal static class PeopleChanges
             "DeleteLoginProfile" => ([], "The console login was removed."),
             _ => throw new RefusedException($"The console can't call '{operation}'."),
         };
-        var isDeletion = operation == "Delete" + kind;
-        if (isDeletion || operation == "DeleteAccessKey")
+        var deletesIdentity = operation == "Delete" + kind;
+        if (deletesIdentity || operation == "DeleteAccessKey")
         {
-            visit.RequireConfirmation(isDeletion ? visit.Id : "delete");
+            visit.RequireConfirmation(deletesIdentity ? visit.Id : "delete");
         }
 
-        if (isDeletion && kind != "Group" && await DeletionPreview.AskAsync(visit, kind) is { } question)
+        if (deletesIdentity && kind != "Group" && await DeletionPreview.AskAsync(visit, kind) is { } question)
         {
             return question;
         }
@@ -57,6 +57,6 @@ internal static class PeopleChanges
                 break;
         }
 
-        return new Done(isDeletion ? To("people", ("kind", kind)) : PeoplePage.AddressOf(kind, visit.Id), change.Message);
+        return new Done(deletesIdentity ? To("people", ("kind", kind)) : PeoplePage.AddressOf(kind, visit.Id), change.Message);
     }
 }

@@ -8,10 +8,8 @@ internal static class SessionsPage
     public static async Task<Reply> ShowAsync(Visit visit)
     {
         var rows = OfAccount(visit).OrderByDescending(session => session.Began).Select(session => Row(visit, session));
-        var list = Card(
-            $"Sessions of account {visit.Session.Person.Account}",
-            Table(["Person", "Logged in", "From", "Cluster logins", "Action"], rows, empty: "")
-        );
+        var table = Table(["Person", "Logged in", "From", "Cluster logins", "Action"], rows, empty: "");
+        var list = Card($"Sessions of account {visit.Session.Person.Account}", table);
         return new Page(PeoplePage.Section, PeoplePage.Section, Join(await PeoplePage.MenuAsync(visit, "Sessions"), list));
     }
 

@@ -22,7 +22,7 @@ internal static class Answers
 
     public static string[] Texts(this JsonNode? node, string name) => [.. node.Items(name).Select(item => item.ToString())];
 
-    /// <param name="readPage">Gets the member <paramref name="next"/> of the previous page, or null at first.</param>
+    /// <summary>Collects a list from all pages. readPage gets the previous page's marker, or null at first.</summary>
     public static async Task<List<JsonNode>> ReadPagesAsync(Func<string?, Task<JsonObject>> readPage, string member, string next)
     {
         List<JsonNode> items = [];

@@ -44,15 +44,16 @@ internal static class Authorizer
         }
     }
 
-    private static async Task<Reply> RunOperationAsync(Visit visit, ConsoleRoute route, string logged, string? permission, JsonObject input)
+    // Runs a route that is logged as an operation. The server of the APIs checks the permission and writes the event.
+    private static async Task<Reply> RunOperationAsync(Visit visit, ConsoleRoute route, string loggedAction, string? permission, JsonObject input)
     {
         // The server of the APIs decides whether RunRouteAsync runs. That function sets one of these two.
         Reply? reply = null;
         RefusedException? refusal = null;
-        visit.EventName = logged.Split(':')[1];
+        visit.EventName = loggedAction.Split(':')[1];
         try
         {
-            await visit.Calls.RunOperationAsync(logged, permission, input, visit.Region, RunRouteAsync);
+            await visit.Calls.RunOperationAsync(loggedAction, permission, input, visit.Region, RunRouteAsync);
         }
         catch (RefusedException) when (reply is not null)
         {
@@ -63,7 +64,12 @@ internal static class Authorizer
             );
         }
 
-        return reply ?? throw refusal ?? new RefusedException("The server of the APIs runs another release. Restart the deployment.");
+        if (reply is not null)
+        {
+            return reply;
+        }
+
+        throw refusal ?? new RefusedException("The server of the APIs runs another release. Restart the deployment.");
 
         async Task<OperationOutcome> RunRouteAsync()
         {

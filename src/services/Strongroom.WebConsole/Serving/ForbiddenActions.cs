@@ -13,18 +13,18 @@ internal static partial class ForbiddenActions
     /// <summary>Disables forbidden buttons. The pattern can't match user text, because that is escaped.</summary>
     public static async Task<string> DisableAsync(string page, Visit visit)
     {
-        Dictionary<string, string?> reasons = [];
+        Dictionary<string, string?> reasonCache = [];
         Queue<string> replacements = []; // Computed first, because the callback of Regex.Replace can't await.
         var formAction = ""; // of the last form that was opened
-        foreach (Match found in FormOrButton().Matches(page))
+        foreach (Match match in FormOrButton().Matches(page))
         {
-            var needs = found.Groups["needs"];
+            var needs = match.Groups["needs"];
             var isButton = needs.Success;
-            formAction = isButton ? formAction : found.Groups["form"].Value;
+            formAction = isButton ? formAction : match.Groups["form"].Value;
             var address = WebUtility.HtmlDecode(needs.Value.OrNull() ?? formAction); // An empty value means the form.
-            var reason = isButton && visit.IsInRegion ? await ReasonAsync(visit, address, reasons) : null;
-            var enabled = found.Value.Replace($" data-needs=\"{needs.Value}\"", "", StringComparison.Ordinal);
-            replacements.Enqueue(reason is null ? enabled : Disabled(found.Groups["text"].Value, reason).ToString());
+            var reason = isButton && visit.IsInRegion ? await ReasonAsync(visit, address, reasonCache) : null;
+            var enabled = match.Value.Replace($" data-needs=\"{needs.Value}\"", "", StringComparison.Ordinal);
+            replacements.Enqueue(reason is null ? enabled : Disabled(match.Groups["text"].Value, reason).ToString());
         }
 
         return FormOrButton().Replace(page, _ => replacements.Dequeue());
@@ -33,11 +33,12 @@ internal static partial class ForbiddenActions
     private static Html Disabled(string encodedText, string reason) =>
         $"""<span class="forbidden" tabindex="0"><button disabled>{WebUtility.HtmlDecode(encodedText)}</button><span role="note">{reason}</span></span>""";
 
+    // Returns why the route at this address would refuse the person. Null if it may accept them.
     private static async Task<string?> ReasonAsync(Visit visit, string address, Dictionary<string, string?> reasons)
     {
         var path = address.Split('?')[0];
         var query = QueryHelpers.ParseQuery(address[path.Length..]);
-        var route = Routes.Find("POST", path, Value("do") ?? "") ?? Routes.Find("GET", path, operationText: "");
+        var route = Routes.Find("POST", path, QueryValue("do") ?? "") ?? Routes.Find("GET", path, operationText: "");
         if (route?.Access.Permissions is not [var permission, ..])
         {
             return null;
@@ -46,25 +47,25 @@ internal static partial class ForbiddenActions
         // The member of the API's request that names the resource, and its value.
         var (member, name) = path.Split('/')[0] switch
         {
-            "key" => ("KeyId", Value("id")),
-            "cluster" => ("ClusterId", Value("id")),
-            "clusters" => ("SourceBackupId", Value("backup")),
-            "backups" => ("BackupId", Value("id")),
-            "people" => (Value("kind") + "Name", Value("id")),
+            "key" => ("KeyId", QueryValue("id")),
+            "cluster" => ("ClusterId", QueryValue("id")),
+            "clusters" => ("SourceBackupId", QueryValue("backup")),
+            "backups" => ("BackupId", QueryValue("id")),
+            "people" => (QueryValue("kind") + "Name", QueryValue("id")),
             _ => ("", null),
         };
-        var region = Value("in") ?? visit.Region;
-        var question = $"{permission} {region} {name}";
-        if (!reasons.TryGetValue(question, out var reason))
+        var region = QueryValue("in") ?? visit.Region;
+        var cacheKey = $"{permission} {region} {name}";
+        if (!reasons.TryGetValue(cacheKey, out var reason))
         {
             var refusal = await visit.Calls.ForecastAsync(permission, new() { [member] = name }, region, visit.Cancel);
             reason = refusal is { IsDenial: true } ? Explain(refusal, permission) : null;
-            reasons[question] = reason;
+            reasons[cacheKey] = reason;
         }
 
         return reason;
 
-        string? Value(string parameter) => query.GetValueOrDefault(parameter).FirstOrDefault();
+        string? QueryValue(string parameter) => query.GetValueOrDefault(parameter).FirstOrDefault();
     }
 
     private static string Explain(RefusedException denial, string permission)

@@ -77,6 +77,8 @@ internal sealed class Gate(Site site)
     private static Reply Problem(Visit visit, int status, string title, Html body)
     {
         visit.Http.Response.StatusCode = status;
+
+        // "-" matches no section. Unlike an empty name, it keeps the menu.
         return HttpMethods.IsGet(visit.Http.Request.Method)
             ? new Page("-", title, Join(body, When(!visit.IsLoggedIn, $"<p>{Link("login", "Go to the login")}</p>")))
             : new Fragment(body);
@@ -98,15 +100,16 @@ internal sealed class Gate(Site site)
 
     private static async Task WriteHtmlAsync(Visit visit, Html html)
     {
-        var text = await ForbiddenActions.DisableAsync(visit.IsInRegion ? RegionLinks.Add(html, visit.Region) : html.ToString(), visit);
+        var markup = visit.IsInRegion ? RegionLinks.Add(html, visit.Region) : html.ToString();
+        var text = await ForbiddenActions.DisableAsync(markup, visit);
         await WriteAsync(visit.Http, "text/html; charset=utf-8", Encoding.UTF8.GetBytes(text));
     }
 
     // Reads through RequestBody, which limits the memory of all unfinished forms. The console has no multipart forms.
     private static async Task<IFormCollection> ReadFormAsync(HttpRequest request, bool isOpen)
     {
-        var isForm = request.ContentType?.StartsWith("application/x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase);
-        if (HttpMethods.IsGet(request.Method) || isForm != true)
+        var isForm = request.ContentType?.StartsWith("application/x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase) == true;
+        if (HttpMethods.IsGet(request.Method) || !isForm)
         {
             return FormCollection.Empty;
         }
@@ -181,6 +184,7 @@ internal sealed class Gate(Site site)
         switch (reply)
         {
             case Page page:
+                // A background poll gets only the watched state. The script reloads the page when that has changed.
                 return IsWatching(http) ? WriteAsync(http, "text/plain; charset=utf-8", Encoding.UTF8.GetBytes(page.Watch)) : WritePageAsync(visit, page);
             case Fragment fragment:
                 headers["Console-Fragment"] = "1";

@@ -1,6 +1,5 @@
 namespace Strongroom.WebConsole.Serving;
 
-/// <summary>A route's answer.</summary>
 internal abstract record Reply;
 
 /// <param name="Section">The entry of the menu to which the page belongs. Empty for a page without a menu.</param>

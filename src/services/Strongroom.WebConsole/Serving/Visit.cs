@@ -138,10 +138,11 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
         try
         {
             // Skip a KMS call that would fail: it would log a refusal, or wait for seconds if the KMS is down.
-            var isHopeless =
+            var refusal =
                 api == "kms"
-                && await Calls.ForecastAsync($"kms:{operation}", new() { ["KeyId"] = input.Text("KeyId").OrNull() }, region ?? Region, Cancel) is not null;
-            return isHopeless ? null : await CallAsync(api, operation, input, region);
+                    ? await Calls.ForecastAsync($"kms:{operation}", new() { ["KeyId"] = input.Text("KeyId").OrNull() }, region ?? Region, Cancel)
+                    : null;
+            return refusal is null ? await CallAsync(api, operation, input, region) : null;
         }
         catch (RefusedException)
         {

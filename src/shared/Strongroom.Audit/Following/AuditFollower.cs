@@ -47,7 +47,7 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
     private async ValueTask<bool> IsSegmentFinishedAsync(CancellationToken cancel) =>
         await feed.ReadAsync(Segment, _offset, cancel) is null or { IsFinished: true };
 
-    // Returns the damage that has ended the reading, or null.
+    // Adds items until there are enough or no more for now. Returns the damage that ended the reading, or null.
     private async ValueTask<AuditFormatException?> FillAsync(List<FollowedItem> items, int most, CancellationToken cancel)
     {
         try
@@ -58,7 +58,7 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
                 {
                     Collect(record, items);
                 }
-                else if (!await TryFetchMoreAsync(items.Count > 0, cancel))
+                else if (!await TryFetchMoreAsync(hasItems: items.Count > 0, cancel))
                 {
                     break;
                 }
@@ -121,6 +121,7 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
     // Returns false if there is nothing more for now.
     private async ValueTask<bool> FetchMoreAsync(CancellationToken cancel)
     {
+        // A compressed segment is complete, so only the next segment can have more.
         if (_compressed is not null)
         {
             return await TryNextSegmentAsync(cancel);

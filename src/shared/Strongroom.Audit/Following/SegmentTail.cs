@@ -2,10 +2,7 @@ using System.Buffers.Binary;
 
 namespace Strongroom.Audit.Following;
 
-/// <summary>
-/// Splits the bytes of a growing segment into records. The bytes can arrive in portions of any size. It buffers at most one incomplete
-/// record.
-/// </summary>
+/// <summary>Splits a segment into records as its bytes arrive. Buffers at most one incomplete record.</summary>
 internal sealed class SegmentTail
 {
     private byte[] _bytes = [];

@@ -60,6 +60,7 @@ public sealed class SegmentReader(Stream stream) : IDisposable
     /// <summary>The current record with length and tag. Valid until the next call of <see cref="Next"/>.</summary>
     public ReadOnlySpan<byte> Record => _buffer.AsSpan(_start, _recordLength);
 
+    /// <summary>Advances to the next record. The first call also checks and skips the segment's magic bytes.</summary>
     public SegmentStep Next()
     {
         if (!_magicRead)

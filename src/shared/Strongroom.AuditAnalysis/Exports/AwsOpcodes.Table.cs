@@ -70,12 +70,12 @@ public static class AwsOpcodes
         {
             (AuditOperation.CreateUser, Admin) => new("CN_CREATE_CO", 0x4, AwsLogType.User),
             (AuditOperation.CreateUser, ApplianceUser) => new("CN_CREATE_APPLIANCE_USER", 0xFC, AwsLogType.User),
-            _ => Table.TryGetValue(e.Operation, out var found) ? found : Unpublished(e.Operation, "SR_" + Upper(e.Operation.ToString()), AwsLogType.Minimal),
+            _ when Table.TryGetValue(e.Operation, out var opcode) => opcode,
+            _ => Unpublished(e.Operation, "SR_" + Upper(e.Operation.ToString()), AwsLogType.Minimal),
         };
 
     private static AwsOpcode Unpublished(AuditOperation operation, string name, AwsLogType type, bool certificate = false) =>
         new(name, Ours | (int)operation, type, certificate);
 
-    // GenerateRandom → GENERATE_RANDOM
     private static string Upper(string name) => string.Concat(name.Select((c, i) => i > 0 && char.IsUpper(c) ? "_" + c : char.ToUpperInvariant(c).ToString()));
 }

@@ -10,9 +10,6 @@ namespace Strongroom.Audit.Exports;
 /// </summary>
 public static class AwsText
 {
-    /// <summary>AWS has two responses for this result, which depend on whether the user exists.</summary>
-    private const uint PinIncorrect = (uint)Ckr.PinIncorrect;
-
     /// <summary>Writes one event, followed by an empty line.</summary>
     public static void Write(TextWriter to, AuditEntry entry)
     {
@@ -66,9 +63,10 @@ public static class AwsText
         e.Result switch
         {
             0 => "0:HSM Return: SUCCESS",
-            PinIncorrect when e.Operation == AuditOperation.Login && e.Target is null =>
+            // AWS has two responses for a failed login. Without a target, the user does not exist.
+            (uint)Ckr.PinIncorrect when e.Operation == AuditOperation.Login && e.Target is null =>
                 "157:HSM Error: user isn't initialized or user with this name doesn't exist",
-            PinIncorrect when e.Operation == AuditOperation.Login => "163:HSM Error: RET_USER_LOGIN_FAILURE",
+            (uint)Ckr.PinIncorrect when e.Operation == AuditOperation.Login => "163:HSM Error: RET_USER_LOGIN_FAILURE",
             _ => string.Create(CultureInfo.InvariantCulture, $"{0x10000 + e.Result}:HSM Error: {StandardNames.OfResult(e.Result)}"),
         };
 

@@ -37,6 +37,7 @@ public sealed class LogOutline
     /// <summary>Adds an entry. Segments may arrive in any order, but the entries of each must be in order.</summary>
     public void Take(AuditEntry entry)
     {
+        // The first and last entry of each segment are kept, because they show when the HSM restarted.
         var isInOtherSegment = entry.Log.Segment != _previous?.Log.Segment;
         if (isInOtherSegment)
         {
@@ -63,7 +64,7 @@ public sealed class LogOutline
     {
         Keep(_previous);
         AuditEntry? previous = null;
-        AuditEntry? openAlarm = null; // says that events are not logged; no entry has counted them yet
+        AuditEntry? openAlarm = null; // An alarm that logging has stopped, until an entry counts the missed events.
         DateTimeOffset? earlierRunEnded = null;
         foreach (var entry in _notable.Values)
         {

@@ -51,6 +51,7 @@ public sealed class SegmentScan
         }
     }
 
+    // Returns false at the end, or at an invalid record. The entry is null unless the record is an event.
     private bool TryNext(SegmentReader reader, out AuditEntry? entry)
     {
         entry = null;

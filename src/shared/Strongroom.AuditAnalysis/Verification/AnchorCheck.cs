@@ -3,15 +3,12 @@ using static Strongroom.Audit.Verification.FindingText;
 
 namespace Strongroom.Audit.Verification;
 
-/// <summary>
-/// Compares a log with heads from other places (anchors). Only such heads can show that the end of the log was removed, or that the whole
-/// log was replaced.
-/// </summary>
+/// <summary>Compares a log with anchors: heads kept elsewhere. Only they reveal a cut end or a replaced log.</summary>
 internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, IReadOnlyList<AuditHead> anchors)
 {
     private readonly HashSet<AuditHead> _matched = [];
 
-    /// <summary>Called after each record. Notes the anchors whose hash chain value is the same as that of the log.</summary>
+    /// <summary>Call this after each record. It remembers the anchors that have this value of the chain.</summary>
     public void NoteMatches(AuditDigest chain)
     {
         for (var i = 0; i < anchors.Count; i++)

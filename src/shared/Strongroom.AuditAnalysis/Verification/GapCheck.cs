@@ -5,7 +5,7 @@ namespace Strongroom.Audit.Verification;
 /// <summary>Checks missing event numbers at a restart of the HSM. A recovery record must explain them.</summary>
 internal sealed class GapCheck(VerifierState state)
 {
-    /// <summary>Notes a jump in the event numbers at a segment's start. A recovery record must explain it.</summary>
+    /// <summary>Remembers a jump in the event numbers at a segment's start.</summary>
     public void NoteGap(OpeningRecord opening)
     {
         if (opening.FirstSequence != state.Expected)
@@ -18,10 +18,9 @@ internal sealed class GapCheck(VerifierState state)
     /// <summary>Compares a recovery record with the content of the log.</summary>
     public void Explain(RecoveryRecord recovery)
     {
-        var hasLostEvents = recovery.Known > recovery.Recovered;
         var lastKnown = Math.Max(recovery.Known, recovery.Recovered);
-        var fitsGap = recovery.Recovered == state.GapFrom - 1 && lastKnown == state.Expected - 1;
-        if (state.GapFrom is not null && !fitsGap)
+        var explainsGap = recovery.Recovered == state.GapFrom - 1 && lastKnown == state.Expected - 1;
+        if (state.GapFrom is not null && !explainsGap)
         {
             ReportUnexplained();
         }
@@ -33,14 +32,11 @@ internal sealed class GapCheck(VerifierState state)
 
         state.GapFrom = null;
         state.Break = null;
-        if (hasLostEvents)
+        if (recovery.Known > recovery.Recovered)
         {
             state.Lost.Add((recovery.Recovered + 1, recovery.Known));
-            state.Notes.Add(
-                Invariant(
-                    $"events {recovery.Recovered + 1} to {recovery.Known} are lost: the HSM noticed and logged this when it started at {recovery.Time:yyyy-MM-ddTHH:mm:ssZ}"
-                )
-            );
+            var loss = Invariant($"events {recovery.Recovered + 1} to {recovery.Known} are lost");
+            state.Notes.Add(Invariant($"{loss}: the HSM noticed and logged this when it started at {recovery.Time:yyyy-MM-ddTHH:mm:ssZ}"));
         }
 
         state.Notes.Add(

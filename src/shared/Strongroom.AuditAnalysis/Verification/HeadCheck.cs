@@ -24,7 +24,7 @@ internal sealed class HeadCheck(VerifierState state, IReadOnlyList<X509Certifica
         state.Cuts.Mark();
     }
 
-    /// <summary>Processes a head. The HSM must have signed it for the same hash chain that was read.</summary>
+    /// <summary>Checks that the HSM signed a head, and that the head repeats the mark that was read.</summary>
     public void Take(HeadRecord record)
     {
         var head = new AuditHead(state.Log!.Cluster, state.Log.Hsm, state.Log.Reboot, record.Sequence, record.Chain, record.Time, record.Signature);

@@ -12,7 +12,7 @@ public sealed record LogExcerpt(AuditDigest Before, IReadOnlyList<byte[]> Record
     public static LogExcerpt? Find(IEnumerable<SegmentFile> segments, Predicate<AuditRecord> matches)
     {
         var chain = default(AuditDigest);
-        var chainAtExcerpt = default(AuditDigest);
+        var chainBeforeMatch = default(AuditDigest);
         var records = new List<byte[]>(); // empty until a record matches; then that record and all later ones
         var countsByMark = new Dictionary<AuditDigest, int>(); // number of records before each mark
         OpeningRecord? log = null;
@@ -37,7 +37,7 @@ public sealed record LogExcerpt(AuditDigest Before, IReadOnlyList<byte[]> Record
                 if (record is HeadRecord head && countsByMark.TryGetValue(head.Chain, out var count))
                 {
                     var signedHead = new AuditHead(log.Cluster, log.Hsm, log.Reboot, head.Sequence, head.Chain, head.Time, head.Signature);
-                    return new LogExcerpt(chainAtExcerpt, records[..count], signedHead);
+                    return new LogExcerpt(chainBeforeMatch, records[..count], signedHead);
                 }
 
                 if (record is MarkRecord && records.Count > 0)
@@ -47,7 +47,7 @@ public sealed record LogExcerpt(AuditDigest Before, IReadOnlyList<byte[]> Record
 
                 if (records.Count > 0 || matches(record))
                 {
-                    chainAtExcerpt = records.Count == 0 ? chain : chainAtExcerpt;
+                    chainBeforeMatch = records.Count == 0 ? chain : chainBeforeMatch;
                     records.Add(reader.Record[..^RecordLayout.TagSize].ToArray());
                 }
 

@@ -107,7 +107,8 @@ public sealed class LogVerifier
 
         if (_state.Break is not null)
         {
-            var end = file.Compressed || !File.Exists(file.Path) ? reader.Offset : new FileInfo(file.Path).Length;
+            var isPlainFile = !file.Compressed && File.Exists(file.Path);
+            var end = isPlainFile ? new FileInfo(file.Path).Length : reader.Offset;
             _state.Break = _state.Break with { SegmentEnd = end };
         }
     }
@@ -132,6 +133,7 @@ public sealed class LogVerifier
         }
         else if (_state.ChainKnown && RecordChain.Follows(before, nextRecord, out _))
         {
+            // The chain is valid without this record.
             var claim = decoded is EventRecord e ? Invariant($"; it claims to be event {e.Sequence}") : "";
             _state.Fault(Invariant($"a record was inserted before event {_state.Expected}{claim}"));
             return;
@@ -190,7 +192,7 @@ public sealed class LogVerifier
                 break;
             case CutRecord cut:
                 _state.Cuts.Take(cut);
-                _state.IsMissingExplained |= _state.Missing is { } missing && EndsAtSamePlace(cut, missing);
+                _state.IsMissingExplained |= _state.Missing is { } requiredCut && EndsAtSamePlace(cut, requiredCut);
                 _state.Notes.Add(Invariant($"events up to {cut.Through} were removed on purpose at {cut.Time:yyyy-MM-ddTHH:mm:ssZ}: {cut.Reason}"));
                 break;
             case RecoveryRecord recovery:
@@ -243,7 +245,7 @@ public sealed class LogVerifier
         {
             HasLostEvents = _state.Lost.Count > 0,
             Holes = _state.Holes,
-            Gaps = [.. new[] { _state.MissingStart }.OfType<LogHole>().Concat(_state.Holes).Select(hole => hole.ToGap())],
+            Gaps = [.. _state.Holes.Prepend(_state.MissingStart).OfType<LogHole>().Select(hole => hole.ToGap())],
         };
     }
 

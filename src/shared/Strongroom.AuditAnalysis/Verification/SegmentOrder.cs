@@ -7,7 +7,7 @@ namespace Strongroom.Audit.Verification;
 /// <summary>Checks the opening records: each segment must continue the previous one, and the first one must start the log.</summary>
 internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certificate2> certificates, GapCheck gaps)
 {
-    /// <param name="opening">The first record of the segment; null if it is not an opening record.</param>
+    /// <summary>Checks a segment's first record, which is null if it is not an opening record.</summary>
     public void Begin(OpeningRecord? opening)
     {
         if (opening is null || opening.Segment != state.Segment)
@@ -35,13 +35,15 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
 
     private void BeginLog(OpeningRecord opening)
     {
-        if (certificates.All(c => AuditDigest.From(SHA256.HashData(c.PublicKey.ExportSubjectPublicKeyInfo())) != opening.SignerSha256))
+        var keyHashes = certificates.Select(certificate => SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
+        if (!keyHashes.Select(hash => AuditDigest.From(hash)).Contains(opening.SignerSha256))
         {
             state.Fault("the log names a signing key that is not in the HSM's certificates");
         }
 
         if (opening.Segment > 1)
         {
+            // The earlier segments are missing. Finish reports that, unless a cut record explains it.
             state.MissingStart = new(Before: null, After: opening);
             state.Missing = new CutRecord(opening.Segment - 1, opening.FirstSequence - 1, opening.Before, default, Reason: "");
             state.Expected = opening.FirstSequence;
@@ -68,7 +70,7 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
         var isAfterHole = lacksSegments || lacksEndOfPrevious;
         if (isAfterHole && state is { AllowsHoles: true, Break: null } && opening.FirstSequence >= state.Expected)
         {
-            NoteHole(new(state.LastGoodHead, opening));
+            NoteHole(new LogHole(state.LastGoodHead, opening));
             return;
         }
 
@@ -87,11 +89,11 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
         }
         else if (state.ChainKnown && opening.Before != state.Chain)
         {
-            state.Fault(
+            var change =
                 opening.FirstSequence > state.Expected
-                    ? Invariant($"events {state.Expected} to {opening.FirstSequence - 1} were removed from the end of segment {previous.Segment}")
-                    : Invariant($"records before event {opening.FirstSequence} were changed in or removed from the end of segment {previous.Segment}")
-            );
+                    ? Invariant($"events {state.Expected} to {opening.FirstSequence - 1} were removed")
+                    : Invariant($"records before event {opening.FirstSequence} were changed in or removed");
+            state.Fault(Invariant($"{change} from the end of segment {previous.Segment}"));
             state.Expected = opening.FirstSequence;
             state.Break = null;
         }
@@ -100,6 +102,7 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
             state.Break = null;
         }
 
+        // A segment without a closing record means a crash, so a recovery record must follow.
         if (!state.Closed)
         {
             state.GapFrom = state.Expected;

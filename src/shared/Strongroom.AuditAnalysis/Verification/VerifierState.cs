@@ -11,7 +11,6 @@ internal sealed class VerifierState
     /// <summary>False after an error, until a mark record contains the value of the hash chain again.</summary>
     public bool ChainKnown { get; set; } = true;
 
-    /// <summary>The number that the next event must have.</summary>
     public ulong Expected { get; set; } = 1;
 
     /// <summary>The opening record of the segment that is being read; null before the first one.</summary>

@@ -29,7 +29,8 @@ internal static unsafe partial class FipsContext
         }
 
         // The paths become a part of OpenSSL's configuration, in which other characters have a meaning.
-        if (!(module + configuration).All(letter => char.IsAsciiLetterOrDigit(letter) || "/._+-".Contains(letter, StringComparison.Ordinal)))
+        static bool IsSafe(char letter) => char.IsAsciiLetterOrDigit(letter) || "/._+-".Contains(letter, StringComparison.Ordinal);
+        if (!module.All(IsSafe) || !configuration.All(IsSafe))
         {
             throw new CryptoException($"the paths {module} and {configuration} may contain only letters, digits and / . _ + -");
         }

@@ -1,6 +1,5 @@
 namespace Strongroom.Crypto.Binding;
 
-// Arithmetic with large numbers.
 internal static partial class LibCrypto
 {
     [LibraryImport(Library)]

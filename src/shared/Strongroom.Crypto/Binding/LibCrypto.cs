@@ -71,6 +71,7 @@ internal static unsafe partial class LibCrypto
         return new CryptoException($"{call}: {Encoding.ASCII.GetString(MemoryMarshal.CreateReadOnlySpanFromNullTerminated(text))}");
     }
 
+    /// <summary>Returns a call's result, or throws libcrypto's error if the pointer is null.</summary>
     public static nint Must(nint pointer, string call) => pointer != 0 ? pointer : throw Failure(call);
 
     public static void Must(int result, string call)

@@ -9,8 +9,8 @@ internal static partial class RootFiles
     public static void Require(string path)
     {
         const int WorkingDirectory = -100;
-        const int OwnerAt = 20;
-        const int ModeAt = 28;
+        const int OwnerOffset = 20;
+        const int ModeOffset = 28;
         const int TypeModeAndOwner = 0xB; // statx(2)
         Span<byte> status = stackalloc byte[256];
         if (statx(WorkingDirectory, path, 0, TypeModeAndOwner, status) != 0)
@@ -20,8 +20,9 @@ internal static partial class RootFiles
             );
         }
 
-        var mode = (UnixFileMode)BinaryPrimitives.ReadUInt16LittleEndian(status[ModeAt..]);
-        if (BinaryPrimitives.ReadUInt32LittleEndian(status[OwnerAt..]) != 0 || (mode & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) != 0)
+        var mode = (UnixFileMode)BinaryPrimitives.ReadUInt16LittleEndian(status[ModeOffset..]);
+        var isOwnedByRoot = BinaryPrimitives.ReadUInt32LittleEndian(status[OwnerOffset..]) == 0;
+        if (!isOwnedByRoot || (mode & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) != 0)
         {
             throw new CryptoException($"users other than root can change the FIPS module's file {path}. Run: chown root {path}; chmod go-w {path}");
         }

@@ -113,7 +113,8 @@ public static unsafe class Aead
                     : LibCrypto.EVP_CipherInit_ex2(context, cipher, null, null, direction, null) == 1
                         && LibCrypto.EVP_CIPHER_CTX_ctrl(context, LibCrypto.CtrlAeadSetIvLength, nonce.Length, null) == 1
                         && LibCrypto.EVP_CipherInit_ex2(context, 0, keyStart, nonceStart, direction, null) == 1;
-            if (!started || (associated.Length > 0 && LibCrypto.EVP_CipherUpdate(context, null, &ignored, associatedStart, associated.Length) != 1))
+            var isReady = started && (associated.IsEmpty || LibCrypto.EVP_CipherUpdate(context, null, &ignored, associatedStart, associated.Length) == 1);
+            if (!isReady)
             {
                 LibCrypto.EVP_CIPHER_CTX_free(context);
                 throw LibCrypto.Failure("AES-GCM");

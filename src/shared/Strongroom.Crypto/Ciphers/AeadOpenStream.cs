@@ -36,7 +36,7 @@ public sealed unsafe class AeadOpenStream : SafeHandle
         fixed (byte* data = associated)
         {
             int ignored;
-            LibCrypto.Must(LibCrypto.EVP_CipherInit_ex2(handle, 0, null, nonceStart, 0, null), "EVP_CipherInit_ex2");
+            LibCrypto.Must(LibCrypto.EVP_CipherInit_ex2(handle, cipher: 0, key: null, nonceStart, encrypt: 0, null), "EVP_CipherInit_ex2");
             if (!associated.IsEmpty)
             {
                 LibCrypto.Must(LibCrypto.EVP_CipherUpdate(handle, null, &ignored, data, associated.Length), "EVP_CipherUpdate");

@@ -63,7 +63,8 @@ public static unsafe class BlockCipher
         fixed (byte* ivStart = iv)
         {
             var isStarted = LibCrypto.EVP_CipherInit_ex2(context, cipher, keyStart, ivStart, encrypts ? 1 : 0, null) == 1;
-            if (!isStarted || (!algorithm.Wraps && LibCrypto.EVP_CIPHER_CTX_set_padding(context, padding ? 1 : 0) != 1))
+            var isReady = isStarted && (algorithm.Wraps || LibCrypto.EVP_CIPHER_CTX_set_padding(context, padding ? 1 : 0) == 1);
+            if (!isReady)
             {
                 LibCrypto.EVP_CIPHER_CTX_free(context);
                 throw LibCrypto.Failure("EVP_CipherInit_ex2");

@@ -45,7 +45,9 @@ public static unsafe class Ccm
             using var contextOwner = new NativeOwner(context, LibCrypto.EVP_CIPHER_CTX_free);
             int written;
             var scratch = stackalloc byte[16]; // replaces the null pointer of an empty message
-            if (LibCrypto.EVP_CipherUpdate(context, result is null ? scratch : result, &written, result is null ? scratch : input, output.Length) == 1)
+            var to = result is null ? scratch : result;
+            var from = result is null ? scratch : input;
+            if (LibCrypto.EVP_CipherUpdate(context, to, &written, from, output.Length) == 1)
             {
                 return true;
             }

@@ -5,7 +5,7 @@ public sealed class CipherAlgorithm
 {
     private readonly string[] _names;
 
-    // One element for each name, set once; if two threads fetch at the same time, no harm is done, because libcrypto counts references.
+    // One handle for each name. Two threads may fetch at the same time, because libcrypto counts references.
     private readonly nint[] _fetched;
 
     private CipherAlgorithm(string mode, int ivSize, int blockSize, bool wraps = false)

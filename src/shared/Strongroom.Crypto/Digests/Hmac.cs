@@ -31,12 +31,12 @@ public static unsafe class Hmac
         var context = LibCrypto.Must(LibCrypto.EVP_MAC_CTX_new(Mac), "EVP_MAC_CTX_new");
 
         // SP 800-131A, 10 allows short keys for verifying. The HSM decides about that, so a FIPS provider must not refuse them.
-        var off = 0;
+        var keyCheckOff = 0;
         var isShortFipsKey = LibCrypto.FipsProvider && key.Length < MinApprovedKeySize;
         var parameters = stackalloc OsslParam[]
         {
             OsslParam.Text("digest"u8, algorithm.NativeName, algorithm.Name.Length),
-            isShortFipsKey ? OsslParam.Int32("key-check"u8, &off) : OsslParam.End,
+            isShortFipsKey ? OsslParam.Int32("key-check"u8, &keyCheckOff) : OsslParam.End,
             OsslParam.End,
         };
         return Initialize(context, key, parameters);

@@ -91,39 +91,30 @@ public sealed unsafe class EcCurve
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(scalar.Length, Size);
         ArgumentOutOfRangeException.ThrowIfNotEqual(point.Length, PointSize);
-        nint numbers = 0;
-        nint number = 0;
-        nint product = 0;
-        try
+        if (_group == 0)
         {
-            if (_group == 0)
-            {
-                var group = LibCrypto.EC_GROUP_new_by_curve_name_ex(LibCrypto.Context, LibCrypto.Properties, _nid);
-                _group = LibCrypto.Must(group, "EC_GROUP_new_by_curve_name_ex");
-            }
-
-            numbers = LibCrypto.Must(LibCrypto.BN_CTX_secure_new_ex(LibCrypto.Context), "BN_CTX_secure_new_ex");
-            product = LibCrypto.Must(LibCrypto.EC_POINT_new(_group), "EC_POINT_new");
-            fixed (byte* from = scalar)
-            fixed (byte* to = point)
-            {
-                number = LibCrypto.Must(LibCrypto.BN_lebin2bn(from, scalar.Length, 0), "BN_lebin2bn");
-                if (LibCrypto.BN_is_zero(number) == 1 || LibCrypto.BN_cmp(number, LibCrypto.EC_GROUP_get0_order(_group)) >= 0)
-                {
-                    return false;
-                }
-
-                const int Uncompressed = 4;
-                LibCrypto.Must(LibCrypto.EC_POINT_mul(_group, product, number, 0, 0, numbers), "EC_POINT_mul");
-                var written = LibCrypto.EC_POINT_point2oct(_group, product, Uncompressed, to, (nuint)point.Length, numbers);
-                return written == (nuint)point.Length ? true : throw LibCrypto.Failure("EC_POINT_point2oct");
-            }
+            var group = LibCrypto.EC_GROUP_new_by_curve_name_ex(LibCrypto.Context, LibCrypto.Properties, _nid);
+            _group = LibCrypto.Must(group, "EC_GROUP_new_by_curve_name_ex");
         }
-        finally
+
+        var bigNumContext = LibCrypto.Must(LibCrypto.BN_CTX_secure_new_ex(LibCrypto.Context), "BN_CTX_secure_new_ex");
+        using var contextOwner = new NativeOwner(bigNumContext, LibCrypto.BN_CTX_free);
+        var product = LibCrypto.Must(LibCrypto.EC_POINT_new(_group), "EC_POINT_new");
+        using var productOwner = new NativeOwner(product, LibCrypto.EC_POINT_clear_free);
+        fixed (byte* from = scalar)
+        fixed (byte* to = point)
         {
-            LibCrypto.BN_clear_free(number);
-            LibCrypto.EC_POINT_clear_free(product);
-            LibCrypto.BN_CTX_free(numbers);
+            var privateScalar = LibCrypto.Must(LibCrypto.BN_lebin2bn(from, scalar.Length, 0), "BN_lebin2bn");
+            using var scalarOwner = new NativeOwner(privateScalar, LibCrypto.BN_clear_free);
+            if (LibCrypto.BN_is_zero(privateScalar) == 1 || LibCrypto.BN_cmp(privateScalar, LibCrypto.EC_GROUP_get0_order(_group)) >= 0)
+            {
+                return false;
+            }
+
+            const int Uncompressed = 4;
+            LibCrypto.Must(LibCrypto.EC_POINT_mul(_group, product, privateScalar, 0, 0, bigNumContext), "EC_POINT_mul");
+            var written = LibCrypto.EC_POINT_point2oct(_group, product, Uncompressed, to, (nuint)point.Length, bigNumContext);
+            return written == (nuint)point.Length ? true : throw LibCrypto.Failure("EC_POINT_point2oct");
         }
     }
 

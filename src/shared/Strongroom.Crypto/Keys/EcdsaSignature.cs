@@ -73,15 +73,17 @@ public static class EcdsaSignature
 
     private static ReadOnlySpan<byte> TakeElement(byte tag, ref ReadOnlySpan<byte> rest)
     {
-        var header = rest.Length > 2 && rest[1] == LengthInNextByte ? 3 : 2;
-        var hasValidHeader = rest.Length >= header && rest[0] == tag && (header == 3 || rest[1] <= 127);
-        if (!hasValidHeader || rest[header - 1] > rest.Length - header)
+        // The header has the tag and the length, which is always its last byte.
+        var isLongForm = rest.Length > 2 && rest[1] == LengthInNextByte;
+        var headerSize = isLongForm ? 3 : 2;
+        var hasValidHeader = rest.Length >= headerSize && rest[0] == tag && (isLongForm || rest[1] <= 127);
+        if (!hasValidHeader || rest[headerSize - 1] > rest.Length - headerSize)
         {
             throw new CryptoException("An ECDSA signature is not a DER sequence of two integers.");
         }
 
-        var body = rest.Slice(header, rest[header - 1]);
-        rest = rest[(header + body.Length)..];
+        var body = rest.Slice(headerSize, rest[headerSize - 1]);
+        rest = rest[(headerSize + body.Length)..];
         return body;
     }
 

@@ -64,7 +64,7 @@ public static unsafe class Ed25519
         }
     }
 
-    /// <param name="key">0 if libcrypto has refused the public key. Then the result is false.</param>
+    /// <summary>Verifies a signature. Returns false if the key is 0, because libcrypto has refused it.</summary>
     internal static bool VerifyWith(nint key, string? properties, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)
     {
         var context = LibCrypto.EVP_MD_CTX_new();

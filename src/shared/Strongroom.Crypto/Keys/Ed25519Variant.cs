@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using BouncyCastle25519 = Org.BouncyCastle.Math.EC.Rfc8032.Ed25519;
 
 namespace Strongroom.Crypto;
@@ -16,28 +15,19 @@ public static class Ed25519Variant
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(seed.Length, RawCurve.KeySize);
 
-        // BouncyCastle accepts only arrays. This one is pinned, so that the garbage collector makes no further copies, and wiped afterwards.
-        var secret = GC.AllocateUninitializedArray<byte>(RawCurve.KeySize, pinned: true);
-        try
+        using var secret = new PinnedCopy(seed);
+        var input = HashIfPrehash(form, data);
+        var result = new byte[Ed25519.SignatureSize];
+        if (form == Ed25519Form.Context)
         {
-            seed.CopyTo(secret);
-            var input = HashIfPrehash(form, data);
-            var result = new byte[Ed25519.SignatureSize];
-            if (form != Ed25519Form.Context)
-            {
-                BouncyCastle25519.SignPrehash(secret, 0, context.ToArray(), input, 0, result, 0);
-            }
-            else
-            {
-                BouncyCastle25519.Sign(secret, 0, context.ToArray(), input, 0, input.Length, result, 0);
-            }
+            BouncyCastle25519.Sign(secret.Bytes, 0, context.ToArray(), input, 0, input.Length, result, 0);
+        }
+        else
+        {
+            BouncyCastle25519.SignPrehash(secret.Bytes, 0, context.ToArray(), input, 0, result, 0);
+        }
 
-            result.CopyTo(signature);
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(secret);
-        }
+        result.CopyTo(signature);
     }
 
     public static bool Verify(ReadOnlySpan<byte> publicKey, Ed25519Form form, ReadOnlySpan<byte> context, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature)

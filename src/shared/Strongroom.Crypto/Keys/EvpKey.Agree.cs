@@ -10,7 +10,6 @@ public sealed unsafe partial class EvpKey
         using var lease = new Lease(this);
         using var peerLease = new Lease(peer);
         var context = NewContext();
-        SecretBuffer? secret = null;
         try
         {
             nuint length = 0;
@@ -20,19 +19,12 @@ public sealed unsafe partial class EvpKey
                 return null;
             }
 
-            secret = SecretBuffer.Allocate((int)length);
-            if (LibCrypto.EVP_PKEY_derive(context, secret.Pointer, &length) != 1 || (int)length != secret.Length)
-            {
-                return null;
-            }
-
-            var result = secret;
-            secret = null; // The caller owns it now.
-            return result;
+            using var secret = SecretBuffer.Allocate((int)length);
+            var isDerived = LibCrypto.EVP_PKEY_derive(context, secret.Pointer, &length) == 1;
+            return isDerived && (int)length == secret.Length ? secret.Move() : null;
         }
         finally
         {
-            secret?.Dispose();
             LibCrypto.ERR_clear_error();
             LibCrypto.EVP_PKEY_CTX_free(context);
         }

@@ -79,10 +79,10 @@ public sealed unsafe partial class EvpKey
     private bool TryDecryptPkcs1(ReadOnlySpan<byte> input, Span<byte> output, out int written)
     {
         using var message = SecretBuffer.Allocate(SignatureSize);
-        var isRight = ReadPkcs1(input, message, out var length) && length >= 0;
-        written = isRight ? length : 0;
+        var hasValidPadding = ReadPkcs1(input, message, out var length) && length >= 0;
+        written = hasValidPadding ? length : 0;
         message.Span[..written].CopyTo(output);
-        return isRight;
+        return hasValidPadding;
     }
 
     // Runs RSA without padding, and then checks the padding separately. If libcrypto did both at once, version 3.2 and later (and older

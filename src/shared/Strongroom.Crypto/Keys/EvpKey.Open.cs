@@ -144,9 +144,9 @@ public sealed unsafe partial class EvpKey
         {
             fixed (byte* start = der)
             {
-                var at = start;
-                info = LibCrypto.d2i_PKCS8_PRIV_KEY_INFO(0, &at, der.Length);
-                var isWhollyRead = info != 0 && at == start + der.Length;
+                var position = start;
+                info = LibCrypto.d2i_PKCS8_PRIV_KEY_INFO(0, &position, der.Length);
+                var isWhollyRead = info != 0 && position == start + der.Length;
                 key = isWhollyRead ? LibCrypto.EVP_PKCS82PKEY_ex(info, LibCrypto.Context, LibCrypto.Properties) : 0;
             }
 

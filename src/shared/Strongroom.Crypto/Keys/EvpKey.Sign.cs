@@ -68,13 +68,15 @@ public sealed unsafe partial class EvpKey
         }
     }
 
+    // Takes a matching idle context, unless another thread is faster. Otherwise prepares a new one.
     private ReadyContext RentContext(in SignatureScheme scheme, bool verifies)
     {
         for (var slot = 0; slot < IdleSlots; slot++)
         {
             var idle = Volatile.Read(ref _idle[slot]);
             var fits = idle is not null && idle.Verifies == verifies && idle.Scheme == scheme;
-            if (fits && ReferenceEquals(Interlocked.CompareExchange(ref _idle[slot], null, idle), idle))
+            var isTaken = fits && ReferenceEquals(Interlocked.CompareExchange(ref _idle[slot], null, idle), idle);
+            if (isTaken)
             {
                 return idle!;
             }

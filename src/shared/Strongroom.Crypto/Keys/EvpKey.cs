@@ -1,9 +1,6 @@
 namespace Strongroom.Crypto;
 
-/// <summary>An asymmetric key in libcrypto. It is thread-safe. The class is divided into these files: <c>EvpKey.cs</c> has the properties
-/// of a key and exports it; <c>EvpKey.Open.cs</c> generates and imports keys; <c>EvpKey.Sign.cs</c> has signatures,
-/// <c>EvpKey.Recover.cs</c> recovers what was signed; <c>EvpKey.Encrypt.cs</c> has RSA encryption; <c>EvpKey.Agree.cs</c> has
-/// Diffie-Hellman; <c>EvpKey.Raw.cs</c> has Ed25519 and X25519.</summary>
+/// <summary>An asymmetric key in libcrypto. It is thread-safe.</summary>
 public sealed unsafe partial class EvpKey : SafeHandle
 {
     private EvpKey(nint key, EcCurve? curve)
@@ -54,8 +51,9 @@ public sealed unsafe partial class EvpKey : SafeHandle
             return point;
         }
 
-        using SecretBuffer x = ReadNumber("qx", curve.Size);
-        using SecretBuffer y = ReadNumber("qy", curve.Size);
+        // The saved point is compressed. Build it from the coordinates, which are read as little-endian.
+        using var x = ReadNumber("qx", curve.Size);
+        using var y = ReadNumber("qy", curve.Size);
         x.Span.Reverse();
         y.Span.Reverse();
         return [4, .. x.Span, .. y.Span];
@@ -108,10 +106,8 @@ public sealed unsafe partial class EvpKey : SafeHandle
         return buffer.Move();
     }
 
-    /// <summary>
-    /// Checks that a private key is complete and consistent: the primes are prime, the numbers belong together, and the point belongs to
-    /// the scalar. Ed25519 and X25519 keys always are. Takes tens of milliseconds for RSA.
-    /// </summary>
+    /// <summary>Checks that a private key's primes are prime, and that its numbers or point and scalar match.</summary>
+    /// <remarks>Ed25519 and X25519 keys always pass. RSA takes tens of milliseconds.</remarks>
     public bool IsConsistent() => Raw is not null || Check(static context => LibCrypto.EVP_PKEY_check(context));
 
     /// <summary>Checks that a public key is valid: the point is on the curve and has the correct order.</summary>

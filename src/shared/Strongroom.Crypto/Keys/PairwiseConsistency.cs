@@ -27,7 +27,8 @@ public static class PairwiseConsistency
         bool consistent;
         if (privateHalf.Raw is null) // RSA or ECDSA
         {
-            consistent = Verifies(privateHalf, privateHalf.Curve is null ? SignatureScheme.Pkcs1(DigestAlgorithm.Sha256) : SignatureScheme.Ecdsa, publicHalf);
+            var scheme = privateHalf.Curve is null ? SignatureScheme.Pkcs1(DigestAlgorithm.Sha256) : SignatureScheme.Ecdsa;
+            consistent = Verifies(privateHalf, scheme, publicHalf);
         }
         else
         {
@@ -63,7 +64,7 @@ public static class PairwiseConsistency
         return verifier.VerifyWhole(data, signature);
     }
 
-    private static bool Encapsulates(MlKemParameterSet set, ReadOnlySpan<byte> seed, byte[] publicKey)
+    internal static bool Encapsulates(MlKemParameterSet set, ReadOnlySpan<byte> seed, byte[] publicKey)
     {
         var ciphertext = new byte[set.CiphertextSize];
         using var sent = MlKem.Encapsulate(set, publicKey, ciphertext);

@@ -22,9 +22,7 @@ public sealed class RawCurve
         // OpenSC before 0.24 sends the last one, whose length byte is too large by one.
         new(65, "X25519", "06032B656E", ["130A63757276653235353139", "060A2B060104019755010501", "130B63757276653235353139"]);
 
-    /// <summary>
-    /// Number of the curve in our own key encodings. The numbers of <see cref="EcCurve"/> are in the same range. Never reuse a number.
-    /// </summary>
+    /// <summary>The number in our key encodings. Never reuse one, not even one of <see cref="EcCurve"/>.</summary>
     public byte Number { get; }
 
     /// <summary>The name in libcrypto.</summary>

@@ -53,7 +53,7 @@ public sealed unsafe class RsaFactors : IDisposable
             return null;
         }
 
-        var difference = SquareRoot(Subtract(square, fourN));
+        var difference = SquareRoot(Subtract(square, fourN)); // (p − q)² = (p + q)² − 4n
         var p = Half(Add(b, difference));
         var q = Half(Subtract(b, difference));
         return BN_cmp(q, one) > 0 && BN_cmp(Multiply(p, q), n) == 0 ? (p, q) : null;

@@ -1,9 +1,6 @@
 namespace Strongroom.Crypto;
 
-/// <summary>
-/// A signature scheme with all parameters that libcrypto needs before the input. It is the key of the cache of prepared contexts, so it is
-/// small and can be compared.
-/// </summary>
+/// <summary>A signature scheme with its parameters. It is small and comparable, because it is a cache key.</summary>
 /// <param name="Digest">The hash function that made the input. Optional for Pkcs1, absent for Ecdsa.</param>
 /// <param name="Mgf">For PSS: the hash function of the mask generation function.</param>
 /// <param name="SaltLength">For PSS: length of the salt, in bytes.</param>

@@ -15,9 +15,6 @@ public enum PasswordCost
     /// </summary>
     DevelopmentLogin,
 
-    /// <summary>
-    /// Passphrases that unseal an HSM: scrypt with 128 MiB. Somebody who steals the state directory can try as many as they
-    /// like.
-    /// </summary>
+    /// <summary>Unsealing passphrases: scrypt with 128 MiB. A thief of the state directory can guess offline.</summary>
     RootOfTrust,
 }

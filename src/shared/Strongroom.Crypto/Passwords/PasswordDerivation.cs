@@ -20,7 +20,7 @@ internal static unsafe class PasswordDerivation
 
     public static void Scrypt(ReadOnlySpan<byte> password, ReadOnlySpan<byte> salt, ulong n, uint r, uint p, Span<byte> output)
     {
-        var memory = 512UL << 20;
+        var maxMemory = 512UL << 20;
         fixed (byte* passwordStart = &NonNullStart(password))
         fixed (byte* saltStart = &NonNullStart(salt))
         {
@@ -31,7 +31,7 @@ internal static unsafe class PasswordDerivation
                 OsslParam.UInt64("n"u8, &n),
                 OsslParam.UInt32("r"u8, &r),
                 OsslParam.UInt32("p"u8, &p),
-                OsslParam.UInt64("maxmem_bytes"u8, &memory),
+                OsslParam.UInt64("maxmem_bytes"u8, &maxMemory),
                 OsslParam.End,
             };
             Kdf.Run(LibCrypto.UnrestrictedContext, "SCRYPT", parameters, output);

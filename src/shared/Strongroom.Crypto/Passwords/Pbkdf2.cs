@@ -1,9 +1,6 @@
 namespace Strongroom.Crypto;
 
-/// <summary>
-/// PBKDF2 (RFC 8018 5.2, SP 800-132) with HMAC and any hash function, for keys that applications derive. For the passwords of the HSM's own
-/// users see <see cref="PasswordHash"/>.
-/// </summary>
+/// <summary>PBKDF2 (RFC 8018 5.2, SP 800-132) for applications. Logins use <see cref="PasswordHash"/>.</summary>
 public static class Pbkdf2
 {
     /// <summary>Derives a key into locked memory. Password and salt can have any length.</summary>

@@ -60,13 +60,14 @@ public static class MlDsa
             return native.Sign(native.RepresentativeOf(message), deterministic);
         }
 
-        var random = new byte[RandomSize];
+        var random = new byte[RandomSize]; // All zero for a deterministic signature.
         if (!deterministic)
         {
             RandomSource.FillSecret(random);
         }
 
-        return SignInternal(set.Open(secretKey) ?? throw PostQuantumParameterSet.Malformed(), random, message, 0, message.Length);
+        var key = set.Open(secretKey) ?? throw PostQuantumParameterSet.Malformed();
+        return SignInternal(key, random, message, offset: 0, message.Length);
     }
 
     /// <summary>Verifies the signature of a hash (HashML-DSA, FIPS 204 5.4.1).</summary>

@@ -37,22 +37,8 @@ public sealed class MlDsaParameterSet : PostQuantumParameterSet
 
     public override bool IsPublicKey(ReadOnlySpan<byte> key) => IsNativePublicKey(key) || OpenPublic(key) is not null;
 
-    // Opens a seed or an expanded key in BouncyCastle. Null if it is malformed, or if a FIPS module must be used.
-    internal MLDsaPrivateKeyParameters? Open(ReadOnlySpan<byte> secret)
-    {
-        using var copy = new PinnedCopy(secret);
-        if (!NativePostQuantumKey.MayFallBack)
-        {
-            return null;
-        }
-
-        if (secret.Length == SeedSize)
-        {
-            return MLDsaPrivateKeyParameters.FromSeed(Parameters, copy.Bytes);
-        }
-
-        return secret.Length == PrivateKeySize ? Try(copy.Bytes, bytes => MLDsaPrivateKeyParameters.FromEncoding(Parameters, bytes)) : null;
-    }
+    internal MLDsaPrivateKeyParameters? Open(ReadOnlySpan<byte> secret) =>
+        OpenInBouncyCastle(secret, Parameters, MLDsaPrivateKeyParameters.FromSeed, MLDsaPrivateKeyParameters.FromEncoding);
 
     internal MLDsaPublicKeyParameters? OpenPublic(ReadOnlySpan<byte> key) =>
         NativePostQuantumKey.MayFallBack && key.Length == PublicKeySize

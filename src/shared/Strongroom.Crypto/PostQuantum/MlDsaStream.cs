@@ -47,10 +47,16 @@ public sealed class MlDsaStream : IDisposable
         return new(set, signs: true, deterministic ? key : new ParametersWithRandom(key, DrawnRandom.Instance), context, deterministic);
     }
 
-    public static MlDsaStream ForVerifying(MlDsaParameterSet set, ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> context) =>
-        NativePostQuantumKey.TryOpenPublic(set, publicKey) is { } native
-            ? new(set, native, context, deterministic: true)
-            : new(set, signs: false, set.OpenPublic(publicKey) ?? throw PostQuantumParameterSet.Malformed(), context, deterministic: true);
+    public static MlDsaStream ForVerifying(MlDsaParameterSet set, ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> context)
+    {
+        if (NativePostQuantumKey.TryOpenPublic(set, publicKey) is { } native)
+        {
+            return new(set, native, context, deterministic: true);
+        }
+
+        var key = set.OpenPublic(publicKey) ?? throw PostQuantumParameterSet.Malformed();
+        return new(set, signs: false, key, context, deterministic: true);
+    }
 
     public void Update(ReadOnlySpan<byte> part)
     {

@@ -34,22 +34,8 @@ public sealed class MlKemParameterSet : PostQuantumParameterSet
 
     public override bool IsPublicKey(ReadOnlySpan<byte> key) => IsNativePublicKey(key) || OpenPublic(key) is not null;
 
-    // Opens a seed or an expanded key in BouncyCastle. Null if it is malformed, or if a FIPS module must be used.
-    internal MLKemPrivateKeyParameters? Open(ReadOnlySpan<byte> secret)
-    {
-        using var copy = new PinnedCopy(secret);
-        if (!NativePostQuantumKey.MayFallBack)
-        {
-            return null;
-        }
-
-        if (secret.Length == SeedSize)
-        {
-            return MLKemPrivateKeyParameters.FromSeed(Parameters, copy.Bytes);
-        }
-
-        return secret.Length == PrivateKeySize ? Try(copy.Bytes, bytes => MLKemPrivateKeyParameters.FromEncoding(Parameters, bytes)) : null;
-    }
+    internal MLKemPrivateKeyParameters? Open(ReadOnlySpan<byte> secret) =>
+        OpenInBouncyCastle(secret, Parameters, MLKemPrivateKeyParameters.FromSeed, MLKemPrivateKeyParameters.FromEncoding);
 
     internal MLKemPublicKeyParameters? OpenPublic(ReadOnlySpan<byte> key) =>
         NativePostQuantumKey.MayFallBack && key.Length == PublicKeySize

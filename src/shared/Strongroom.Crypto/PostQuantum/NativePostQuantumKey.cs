@@ -67,9 +67,9 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
     /// <summary>Signs a message representative μ with ML-DSA.</summary>
     public byte[] Sign(ReadOnlySpan<byte> representative, bool deterministic)
     {
-        var yes = 1; // The input is μ, and not the message.
+        var inputIsMu = 1;
         var isDeterministic = deterministic ? 1 : 0;
-        var parameters = stackalloc OsslParam[] { OsslParam.Int32("mu"u8, &yes), OsslParam.Int32("deterministic"u8, &isDeterministic), OsslParam.End };
+        var parameters = stackalloc OsslParam[] { OsslParam.Int32("mu"u8, &inputIsMu), OsslParam.Int32("deterministic"u8, &isDeterministic), OsslParam.End };
         var signature = new byte[((MlDsaParameterSet)_set).SignatureSize];
         var length = (nuint)signature.Length;
         RandomSource.Stir();
@@ -87,8 +87,8 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
     /// <summary>Verifies the ML-DSA signature of a message representative μ.</summary>
     public bool Verify(ReadOnlySpan<byte> representative, ReadOnlySpan<byte> signature)
     {
-        var yes = 1; // The input is μ, and not the message.
-        var parameters = stackalloc OsslParam[] { OsslParam.Int32("mu"u8, &yes), OsslParam.End };
+        var inputIsMu = 1;
+        var parameters = stackalloc OsslParam[] { OsslParam.Int32("mu"u8, &inputIsMu), OsslParam.End };
         using var operation = new Operation(this);
         Must(EVP_PKEY_verify_message_init(operation.Context, operation.Signature, parameters), "EVP_PKEY_verify_message_init");
         fixed (byte* input = representative)
@@ -100,7 +100,6 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
         }
     }
 
-    /// <summary>Generates an ML-KEM secret and its ciphertext.</summary>
     public void Encapsulate(Span<byte> ciphertext, Span<byte> secret)
     {
         var ciphertextLength = (nuint)ciphertext.Length;
@@ -115,7 +114,6 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
         }
     }
 
-    /// <summary>Recovers an ML-KEM secret.</summary>
     public void Decapsulate(ReadOnlySpan<byte> ciphertext, Span<byte> secret)
     {
         var length = (nuint)secret.Length;

@@ -73,6 +73,29 @@ public abstract class PostQuantumParameterSet
         return native is not null;
     }
 
+    // Opens a seed or an expanded key. Null if it is malformed, or if a FIPS module must be used.
+    private protected TKey? OpenInBouncyCastle<TSet, TKey>(
+        ReadOnlySpan<byte> secret,
+        TSet set,
+        Func<TSet, byte[], TKey> fromSeed,
+        Func<TSet, byte[], TKey> decode
+    )
+        where TKey : class
+    {
+        using var copy = new PinnedCopy(secret);
+        if (!NativePostQuantumKey.MayFallBack)
+        {
+            return null;
+        }
+
+        if (secret.Length == SeedSize)
+        {
+            return fromSeed(set, copy.Bytes);
+        }
+
+        return secret.Length == PrivateKeySize ? Try(copy.Bytes, bytes => decode(set, bytes)) : null;
+    }
+
     // BouncyCastle throws an exception if the bytes are not a key.
     private protected static T? Try<T>(byte[] bytes, Func<byte[], T> open)
         where T : class

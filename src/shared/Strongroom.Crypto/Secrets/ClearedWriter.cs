@@ -3,10 +3,7 @@ using System.Security.Cryptography;
 
 namespace Strongroom.Crypto;
 
-/// <summary>
-/// A growing buffer for secret bytes. The memory is pinned, so that the garbage collector makes no copies. It is cleared when the buffer
-/// grows or is disposed.
-/// </summary>
+/// <summary>A buffer for secrets. It is pinned to prevent copies, and cleared when it grows or is disposed.</summary>
 public sealed class ClearedWriter : IBufferWriter<byte>, IDisposable
 {
     private byte[] _bytes = [];
@@ -39,7 +36,8 @@ public sealed class ClearedWriter : IBufferWriter<byte>, IDisposable
             return;
         }
 
-        var larger = GC.AllocateUninitializedArray<byte>(Math.Max(Math.Max(256, _bytes.Length * 2), _count + room), pinned: true);
+        var doubledSize = Math.Max(256, _bytes.Length * 2);
+        var larger = GC.AllocateUninitializedArray<byte>(Math.Max(doubledSize, _count + room), pinned: true);
         Written.CopyTo(larger);
         CryptographicOperations.ZeroMemory(_bytes);
         _bytes = larger;

@@ -45,9 +45,7 @@ public static partial class SelfTests
     private static byte[] MlKemPairAgreed()
     {
         var set = MlKemParameterSet.MlKem512;
-        var ciphertext = new byte[set.CiphertextSize];
-        using var sent = MlKem.Encapsulate(set, set.PublicKeyOf(new byte[set.SeedSize])!, ciphertext);
-        using var received = MlKem.Decapsulate(set, new byte[set.SeedSize], ciphertext);
-        return Verdict(sent is not null && sent.Span.SequenceEqual(received.Span));
+        var seed = new byte[set.SeedSize];
+        return Verdict(PairwiseConsistency.Encapsulates(set, seed, set.PublicKeyOf(seed)!));
     }
 }

@@ -4,8 +4,7 @@ namespace Strongroom.Crypto;
 
 /// <summary>
 /// The known-answer tests that run before an HSM serves (FIPS 140-3 7.10). They test every approved algorithm once, through the code that
-/// also serves requests. The table of tests is in <c>SelfTests.Table.cs</c>.
-/// The tests show that this libcrypto computes what the standards define. They do not make it a validated module.
+/// also serves requests. They show that this libcrypto follows the standards, but do not make it a validated module.
 /// </summary>
 public static partial class SelfTests
 {

@@ -65,10 +65,10 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
             var handle = storedKey ?? await ImportAsync(wanted);
             return (handle, publicKey, IsNew: storedKey is null);
         }
-        catch when (createdPublicKey is { } unused)
+        catch when (createdPublicKey is { } orphan)
         {
             // Removes the public key again. An error here must not hide the first one.
-            await target.DestroyAsync(unused).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await target.DestroyAsync(orphan).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
 
@@ -173,13 +173,13 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         WireAttribute[] sameKind = [Number(Cka.Class, key.Class), wanted[Cka.Token], .. _typeAndValues, length];
         foreach (var stored in await target.FindAsync(new ImportTemplate(wanted.Required, sameKind).All))
         {
-            if (await target.TryMacAsync(stored, mechanism) is not { } ofStored)
+            if (await target.TryMacAsync(stored, mechanism) is not { } storedKeyMac)
             {
                 continue;
             }
 
-            var own = await TryOwnMacAsync(mechanism);
-            if (CryptographicOperations.FixedTimeEquals(ofStored, own))
+            var newKeyMac = await TryOwnMacAsync(mechanism);
+            if (CryptographicOperations.FixedTimeEquals(storedKeyMac, newKeyMac))
             {
                 return stored;
             }
@@ -191,8 +191,8 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     // The HSM computes the new key's MAC with a session key.
     private async Task<byte[]?> TryOwnMacAsync(ulong mechanism)
     {
-        WireAttribute[] ofSession = [Flag(Cka.Token, isOn: false), Flag(Cka.Extractable, isOn: false), Flag(Cka.Sign, isOn: true)];
-        var probe = await ImportAsync(new(ofSession, []));
+        WireAttribute[] sessionKeyFlags = [Flag(Cka.Token, isOn: false), Flag(Cka.Extractable, isOn: false), Flag(Cka.Sign, isOn: true)];
+        var probe = await ImportAsync(new ImportTemplate(Required: sessionKeyFlags, Defaults: []));
         var mac = await target.TryMacAsync(probe, mechanism);
         await target.DestroyAsync(probe);
         return mac;
