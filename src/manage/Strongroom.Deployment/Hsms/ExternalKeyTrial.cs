@@ -17,7 +17,8 @@ internal static class ExternalKeyTrial
         }
 
         // The program has its own time limit.
-        var start = HsmProgram.StartInfo(["try-external-key", "--state", layout.Hsm(hsm.Id), .. isUnattended ? ["--unattended"] : Array.Empty<string>()]);
+        string[] unattended = isUnattended ? ["--unattended"] : [];
+        var start = HsmProgram.StartInfo(["try-external-key", "--state", layout.Hsm(hsm.Id), .. unattended]);
         var (exitCode, errors) = await ChildProcess.CaptureErrorsAsync(start, cancel);
         return exitCode == 0 ? null : errors.Replace("strongroom-hsm: ", "", StringComparison.Ordinal).Trim();
     }

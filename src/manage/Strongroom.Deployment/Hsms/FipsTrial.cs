@@ -24,6 +24,7 @@ public static class FipsTrial
     /// <summary>Loads the module in a new process, as the start of an HSM does. Returns why that fails, or null.</summary>
     public static async Task<string?> FindFaultAsync(this FipsFiles fips, Layout layout, CancellationToken cancel)
     {
+        // A service can't see all folders that this process sees.
         if (ServiceUnit.Installed(layout) is not null && (FipsFiles.FindHidden(fips.Module) ?? FipsFiles.FindHidden(fips.Config)) is { } hidden)
         {
             return hidden;

@@ -33,7 +33,7 @@ internal sealed class HsmDraft
     /// <summary>Removes the mark that lets commands delete a draft. Call it when strongroom.json lists it.</summary>
     public void Finish() => HsmStateFolders.MarkFinished(Path);
 
-    /// <summary>Deletes the folder. If a process still runs and writes files there meanwhile, the next draft deletes them.</summary>
+    /// <summary>Deletes the folder. If a process still writes files there, the next draft deletes them.</summary>
     public void Delete()
     {
         try
@@ -43,7 +43,7 @@ internal sealed class HsmDraft
         }
         catch (IOException)
         {
-            // This error is ignored, because the reason why no HSM was created is more important.
+            // The reason why no HSM was created is more important, and must not be hidden.
         }
     }
 

@@ -12,6 +12,6 @@ public interface IHsmCommands
     async Task<int> ProvisionAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
         await RunAsync(arguments, takesPassphrase, cancel) ? 0 : 1;
 
-    /// <summary>Ends the steps of this HSM.</summary>
+    /// <summary>Discards the secrets that were read from a pipe. Call it after the last step for one HSM.</summary>
     void ForgetSecrets() { }
 }

@@ -14,7 +14,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     private const string NoTrouble = "";
     private const int MaxMetricsLength = 1 << 20;
 
-    /// <param name="local">The ids of this machine's HSMs, which are not included.</param>
+    /// <summary>Describes the cluster's HSMs, except those with an id in <paramref name="local"/>.</summary>
     /// <exception cref="RefusalException">No HSM of the cluster reports which other HSMs exist.</exception>
     public async Task<HsmDescription[]> DescribeAsync(IReadOnlySet<string> local, CancellationToken cancel)
     {
@@ -52,16 +52,17 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         return trouble is NoTrouble ? probe : new(cluster.ClusterId!, trouble);
     }
 
+    // Runs a request at one HSM. Returns why the HSM did not answer, or NoTrouble.
     private Task<string> FindTroubleAtAsync(IPEndPoint hsm, Func<HsmClient, CancellationToken, Task> ask, CancellationToken cancel)
     {
         var options = cluster with { Hsms = [hsm], FollowCluster = false, StopsWhenCertificateIsRefused = true };
         return FindTroubleAsync(options, TryAsync, AnswerWithin, cancel);
 
-        async Task<bool> TryAsync(HsmClient client, CancellationToken within)
+        async Task<bool> TryAsync(HsmClient client, CancellationToken deadline)
         {
             try
             {
-                await ask(client, within);
+                await ask(client, deadline);
                 return true;
             }
             catch (HsmUnreachableException refused) when (refused.IsCertificateRefused)
@@ -90,12 +91,11 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         var isSealed = await IsSealedAsync(place, cancel);
         return new(place.Hsm, CloudHsmState.Degraded, isSealed ? HsmDescription.Sealed : trouble, place.Address, place.Zone) { IsSealed = isSealed };
 
-        // Its results are `info` and `probe`. FindTroubleAsync ignores the returned value.
-        async Task<string?> AskVersionAndProbeAsync(HsmClient client, CancellationToken within)
+        async Task<HsmProbe?> AskVersionAndProbeAsync(HsmClient client, CancellationToken within)
         {
             info = await client.GetClusterInfoAsync(within);
             probe = await HsmProbe.RunAsync(client, cluster.ClusterId!, within);
-            return info.Value.Version;
+            return probe;
         }
     }
 

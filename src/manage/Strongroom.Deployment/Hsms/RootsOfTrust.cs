@@ -59,6 +59,7 @@ public static class RootsOfTrust
         process?.WaitForExit();
     }
 
+    // Starts the process that removes the HSM's data from the TPM. Returns null if the HSM has none there.
     private static Process? StartRelease(string stateDirectory) =>
         RootOfTrustFiles.OccupiesTpm(stateDirectory)
             ? ChildProcess.Start(HsmProgram.StartInfo(["zeroize", "--state", stateDirectory, "--hsm", Path.GetFileName(stateDirectory)]))

@@ -71,6 +71,7 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
     /// <returns>The present machines, ordered by name. Null if no HSM of this machine can read the records now.</returns>
     public Machine[]? TryRead() => _records.Read()?.Records is { } records ? PresentIn(records) : null;
 
+    /// <summary>Like <see cref="TryRead"/>, but throws instead of returning null. It writes nothing.</summary>
     public Machine[] Read() => Change(all => all);
 
     /// <summary>Returns the machines of earlier etcds of this cluster.</summary>

@@ -48,7 +48,7 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     public static async Task<DateTimeOffset?> FindTimeAsync(Machine machine, CancellationToken cancel) =>
         DateTimeOffset.TryParse(await FindAsync(machine, "time", MachineJson.Default.String, cancel), CultureInfo.InvariantCulture, out var time) ? time : null;
 
-    /// <summary>Asks twice, because a busy machine can miss one deadline. For checks that silence would pass.</summary>
+    /// <summary>Asks twice, because a busy machine can miss one deadline. For checks that null would pass.</summary>
     internal static async Task<MachineState?> FindStateWithRetryAsync(Machine machine, CancellationToken cancel) =>
         await FindStateAsync(machine, cancel) ?? await FindStateAsync(machine, cancel);
 
@@ -92,9 +92,9 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     /// <summary>Opens a TCP connection, and closes it without sending anything.</summary>
     internal static async Task<PortState> KnockAsync(string address, int port, CancellationToken cancel)
     {
-        var place = new IPEndPoint(IPAddress.Parse(address), port);
-        using var socket = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        return await KnockAsync(socket, place, cancel);
+        var endpoint = new IPEndPoint(IPAddress.Parse(address), port);
+        using var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        return await KnockAsync(socket, endpoint, cancel);
     }
 
     internal static async Task<PortState> KnockAsync(Socket socket, IPEndPoint place, CancellationToken cancel)
@@ -132,9 +132,11 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
         }
     }
 
+    // Posts a request to the machine with the pinned certificate. Every failure becomes a RefusalException:
+    // Unavailable if a retry may help, and otherwise Rejected.
     private async Task<T> SendAsync<T>(string path, HttpContent? content, JsonTypeInfo<T> type, TimeSpan within, CancellationToken cancel)
     {
-        var place = new IPEndPoint(address, Port);
+        var endpoint = new IPEndPoint(address, Port);
         var isPinWrong = false;
         using var deadline = new AnswerDeadline(within, cancel);
         using var handler = new Outgoing { ConnectWithin = StateWithin }.CreateHandler();
@@ -145,7 +147,7 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
             return !isPinWrong;
         };
         using var http = new HttpClient(handler) { MaxResponseContentBufferSize = MaxMessageBytes };
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"https://{place}/{path}") { Content = content };
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"https://{endpoint}/{path}") { Content = content };
         try
         {
             using var response = await http.SendAsync(request, deadline.Token);
@@ -176,7 +178,7 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
         {
             var cause = failed is OperationCanceledException ? "timed out" : failed.GetBaseException().Message;
             throw new RefusalException(
-                $"{place} does not answer: {cause.TrimEnd('.')}. Check that the machine runs, and that no firewall closes port {Port}.",
+                $"{endpoint} does not answer: {cause.TrimEnd('.')}. Check that the machine runs, and that no firewall closes port {Port}.",
                 Problem.Unavailable,
                 inner: failed
             );

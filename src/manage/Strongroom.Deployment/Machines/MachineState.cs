@@ -53,12 +53,13 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
     /// <summary>Whether clients can use its HSM and its servers.</summary>
     internal bool Serves => Hsm == Active && Apis != Failing && !IsHsmUnusable;
 
-    /// <summary>The state of its HSM for people. If the servers serve, a late HSM does not lack its store.</summary>
+    /// <summary>Its HSM's state for people. While the servers work, a late HSM is not shown as "no store".</summary>
     internal string HsmText => this is { Hsm: WithoutStore, Apis: Ok, Faults: null } ? NoAnswer : Hsm;
 
     /// <summary>Whether its HSMs are unsealed, so that it notices changes of the list of machines.</summary>
     internal bool FollowsRecords => Hsm is Active or WithoutStore;
 
+    /// <summary>Returns the reported faults. Without codes, it derives one fault from the other fields.</summary>
     internal FindingKind[] ListFaults() =>
         this switch
         {

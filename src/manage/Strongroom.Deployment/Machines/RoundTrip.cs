@@ -31,7 +31,8 @@ internal sealed record RoundTrip(TimeSpan? Time)
 
         var info = new byte[RepetitionsAt + sizeof(uint)];
         socket.GetRawSocketOption(Tcp, Info, info);
-        return new(BitConverter.ToUInt32(info, RepetitionsAt) > 0 ? null : TimeSpan.FromMicroseconds(BitConverter.ToUInt32(info, MicrosecondsAt)));
+        var hasLostPacket = BitConverter.ToUInt32(info, RepetitionsAt) > 0;
+        return new(hasLostPacket ? null : TimeSpan.FromMicroseconds(BitConverter.ToUInt32(info, MicrosecondsAt)));
     }
 
     /// <summary>Returns a clause with the distance to each of these machines that answers, or null if none does.</summary>
@@ -48,6 +49,7 @@ internal sealed record RoundTrip(TimeSpan? Time)
     public static string TextOf(TimeSpan time) =>
         time.TotalMilliseconds.ToString(time.TotalMilliseconds < 10 ? "0.0 ms" : "#,0 ms", CultureInfo.InvariantCulture);
 
+    // Returns the shortest of three round trips, or null if none could be measured.
     private static async Task<TimeSpan?> FindShortestAsync(string address, CancellationToken cancel) =>
         (await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => MeasureAsync(address, cancel)))).Min(trip => trip?.Time);
 }

@@ -47,6 +47,7 @@ internal static class HsmRules
             Machine = name,
         };
 
+    // Returns why another machine's HSM does not serve. Empty if its probe worked, and null if it was not probed.
     private static string? FailureOf(HsmDescription hsm) => hsm.Cause is "" ? hsm.Probe?.Failure : hsm.Cause;
 
     // An HSM without an entry in Probes was not meant to be probed. A null entry means that the probe could not run.
@@ -89,12 +90,8 @@ internal static class HsmRules
         };
         var step = NextCommand.For(status.Directory, hsm) is { Length: > 0 } command ? command : kind.Step;
         var isNew = kind == FindingKind.HsmNotSetUp;
-        return new(
-            kind,
-            hsm.Hsm,
-            Describe(hsm, status.BehindOf(hsm)),
-            hsm.IsSilent ? $"Wait if it has just started, or if the machine is overloaded. Otherwise, run:\n{step}" : step
-        )
+        var remedy = hsm.IsSilent ? $"Wait if it has just started, or if the machine is overloaded. Otherwise, run:\n{step}" : step;
+        return new(kind, hsm.Hsm, Describe(hsm, status.BehindOf(hsm)), remedy)
         {
             Summary = $"{hsm.Hsm} {(kind == FindingKind.HsmSealed ? "waits to be unsealed" : "does not serve")}.",
             NewCluster = isNew || kind == FindingKind.HsmStarting ? hsm.Cluster : null,
@@ -164,11 +161,12 @@ internal static class HsmRules
     private static Finding CheckRemoteHsm(HsmDescription hsm, string directory)
     {
         var cause = FailureOf(hsm);
-        var text = $"{hsm.Hsm}, on another machine ({hsm.Address}), does not serve";
         if (string.IsNullOrEmpty(cause))
         {
             return Finding.Passed($"{hsm.Hsm} serves on another machine at {hsm.Address}");
         }
+
+        var text = $"{hsm.Hsm}, on another machine ({hsm.Address}), does not serve";
 
         return hsm.IsSealed
             ? new(FindingKind.OtherHsmSealed, hsm.Hsm, $"{text}: it is sealed", $"There, run: {OwnCommand.Elsewhere(directory, "unseal")}")

@@ -61,6 +61,7 @@ internal static class MachineRules
         }
     }
 
+    // Without a list of machines, only the HSMs on other machines show those machines' clocks.
     private static IEnumerable<Finding> CheckClocks(DeploymentStatus status)
     {
         var clocks = MachineClocks.OfHsms(status.Elsewhere);
@@ -77,17 +78,19 @@ internal static class MachineRules
             return [new(FindingKind.MachineRemoved, own.Name, $"the machine {own.Name}: {own.Trouble}", own.Remedy)];
         }
 
-        return
-        [
-            .. CheckMajority(machines, status),
-            .. machines.Machines.Where(row => row.Trouble is null).Select(row => Finding.Passed($"the machine {row.Name} serves at {row.Address}")),
-            .. from observed in machines.Observed
+        var faults =
+            from observed in machines.Observed
             from finding in observed.IsOwn ? CheckOwnMachine(observed, status) : observed.Diagnose(machines.MayRemove)
             select finding with
             {
                 Text = $"the machine {observed.Machine.Name}: {finding.Text}",
                 Summary = $"The machine {observed.Machine.Name} does not work.",
-            },
+            };
+        return
+        [
+            .. CheckMajority(machines, status),
+            .. machines.Machines.Where(row => row.Trouble is null).Select(row => Finding.Passed($"the machine {row.Name} serves at {row.Address}")),
+            .. faults,
             .. machines.Observed.Where(peer => peer is { IsOwn: false, State.IsMoveInterrupted: true }).Select(DescribeMove),
         ];
     }

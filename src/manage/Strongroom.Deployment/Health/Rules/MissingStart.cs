@@ -32,7 +32,7 @@ public sealed record MissingStart(string? Service, bool HasPackages)
             return new Journal(layout).Read().Any(entry => entry is { IsPaused: false, IsInterrupted: false })
                 || new EndpointFiles(layout).Read() is { IsOfDrill: true };
         }
-        catch (Exception unread) when (FileChecks.IsUnreadable(unread))
+        catch (Exception error) when (FileChecks.IsUnreadable(error))
         {
             return false; // Another finding names the file.
         }

@@ -81,6 +81,7 @@ internal static class NeededFiles
         }
     }
 
+    // Returns the message of the error that `open` throws, or null if it succeeds.
     private static string? FindFault(Action open)
     {
         try

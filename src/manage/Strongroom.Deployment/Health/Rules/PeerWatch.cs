@@ -14,13 +14,14 @@ public sealed class PeerWatch(Layout layout)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
-    // The loop replaces it.
+    // RefreshAsync replaces the array while other threads read it.
     private volatile Finding[] _findings = [];
 
     public Finding[] Findings => _findings;
 
     public Task RunAsync(CancellationToken stop) => Background.RepeatAsync(Interval, TimeProvider.System, RefreshAsync, stop);
 
+    /// <summary>Returns findings for a wrong clock, and for ports that other machines can't reach.</summary>
     /// <param name="answers">For each other machine, the ports of this one that it can't connect to. Empty if it has not answered.</param>
     internal static IEnumerable<Finding> Diagnose(string? clockFault, (string Machine, int[] Closed)[] answers)
     {
@@ -32,15 +33,16 @@ public sealed class PeerWatch(Layout layout)
         var machinesByPort = answers
             .SelectMany(answer => answer.Closed, (answer, port) => (answer.Machine, Port: port))
             .ToLookup(closed => closed.Port, closed => closed.Machine);
-        var portsByKind = machinesByPort.GroupBy(port => KindOf(port.Key, isClosedForAll: port.Count() == answers.Length));
-        foreach (var group in portsByKind.Where(ports => ports.Key is not null))
+        var portsByKind = machinesByPort.GroupBy(blocked => KindOf(blocked.Key, isClosedForAll: blocked.Count() == answers.Length));
+        foreach (var ports in portsByKind.Where(group => group.Key is not null))
         {
-            var portNumbers = string.Join(" and ", group.Select(port => port.Key));
-            var machines = string.Join(" and ", group.First());
-            yield return new(group.Key!, "firewall", $"this machine listens on port {portNumbers}, but {machines} can't connect there");
+            var portNumbers = string.Join(" and ", ports.Select(port => port.Key));
+            var machines = string.Join(" and ", ports.First());
+            yield return new(ports.Key!, "firewall", $"this machine listens on port {portNumbers}, but {machines} can't connect there");
         }
     }
 
+    // Returns null if the port needs no finding. Only the HSM's port counts if just some machines can't reach it.
     private static FindingKind? KindOf(int port, bool isClosedForAll)
     {
         if (port == HsmAddress.Port)
@@ -97,9 +99,9 @@ public sealed class PeerWatch(Layout layout)
                 return;
             }
 
-            var clocks = MachineClocks.ReadAsync(list, cancel);
+            var clocksTask = MachineClocks.ReadAsync(list, cancel);
             var answers = await FindClosedPortsAsync(list, cancel);
-            _findings = [.. Diagnose((await clocks).CertainFaultOf(list.Member.Name), answers)];
+            _findings = [.. Diagnose((await clocksTask).CertainFaultOf(list.Member.Name), answers)];
         }
         catch (Exception unread) when (FileChecks.IsUnreadable(unread) || unread is CryptographicException)
         {

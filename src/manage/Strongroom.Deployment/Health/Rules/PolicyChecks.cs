@@ -16,13 +16,18 @@ internal static class PolicyChecks
     /// <param name="kms">Has the findings about key policies. Null if the servers do not answer.</param>
     public static IEnumerable<Finding> Find(Layout layout, MaintenanceReport? kms)
     {
-        var idle = SearchIdentities(layout, all => Describe(all, policy => policy.FindIdleStatements(), role => role.FindIdleTrust()));
-        var outdated = SearchIdentities(layout, all => Describe(all, policy => policy.FindOutdated(), all.FindOutdatedTrust).Concat(CheckProviders(all)));
+        var idle = SearchIdentities(layout, DescribeIdle);
+        var outdated = SearchIdentities(layout, DescribeOutdated);
         return
         [
             .. Show(FindingKind.IdleStatement, [.. idle, .. kms?.IdleStatements ?? []], "statements never apply"),
             .. Show(FindingKind.OutdatedPolicy, [.. outdated, .. kms?.OutdatedPolicies ?? []], "parts of policies need a review"),
         ];
+
+        static IEnumerable<string> DescribeIdle(IdentityRecord iam) => Describe(iam, policy => policy.FindIdleStatements(), role => role.FindIdleTrust());
+
+        static IEnumerable<string> DescribeOutdated(IdentityRecord iam) =>
+            Describe(iam, policy => policy.FindOutdated(), iam.FindOutdatedTrust).Concat(CheckProviders(iam));
     }
 
     public static IEnumerable<Finding> FindInBackups(Layout layout)
@@ -30,7 +35,7 @@ internal static class PolicyChecks
         var outdated = ApiFile
             .ReadFrom(layout)
             .Backups.Where(backup => backup is { Policy: not null, IsDeleted: false })
-            .SelectMany(FindOutdated, (backup, found) => $"the policy of {backup.Arn}: {found}");
+            .SelectMany(FindOutdated, (backup, problem) => $"the policy of {backup.Arn}: {problem}");
         return Show(FindingKind.OutdatedPolicy, [.. outdated], "parts of backup policies need a review");
     }
 
@@ -71,8 +76,8 @@ internal static class PolicyChecks
 
     private static IEnumerable<string> Describe(
         IdentityRecord identities,
-        Func<Policy, IEnumerable<string>> inPolicy,
-        Func<Aws.Identities.Role, IEnumerable<string>> inTrust
+        Func<Policy, IEnumerable<string>> findPolicyProblems,
+        Func<Aws.Identities.Role, IEnumerable<string>> findTrustProblems
     )
     {
         return
@@ -81,11 +86,14 @@ internal static class PolicyChecks
             .. identities.AllGroups().SelectMany(group => DescribePolicies($"the group {group.Name}", group.Policies)),
             .. identities.AllRoles().SelectMany(role => DescribePolicies(role.Arn, role.Policies)),
             .. identities.AllManagedPolicies().SelectMany(policy => DescribePolicies($"the account {policy.Account}", [new(policy.Name, policy.Document)])),
-            .. identities.AllRoles().SelectMany(inTrust, (role, found) => $"the trust policy of {role.Arn}: {found}"),
+            .. identities.AllRoles().SelectMany(findTrustProblems, (role, problem) => $"the trust policy of {role.Arn}: {problem}"),
         ];
 
         IEnumerable<string> DescribePolicies(string owner, UserPolicy[] policies) =>
-            policies.SelectMany(policy => inPolicy(Policy.Parse(policy.Document)), (policy, found) => $"the policy {policy.Name} of {owner}: {found}");
+            policies.SelectMany(
+                policy => findPolicyProblems(Policy.Parse(policy.Document)),
+                (policy, problem) => $"the policy {policy.Name} of {owner}: {problem}"
+            );
     }
 
     private static IEnumerable<string> CheckProviders(IdentityRecord identities) =>

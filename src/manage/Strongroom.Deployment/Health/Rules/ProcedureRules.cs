@@ -35,7 +35,8 @@ internal static class ProcedureRules
         }
     }
 
-    /// <summary>Returns a line to print before the command, or an empty text. The journal names the admins of the last run, who may have been too few.</summary>
+    /// <summary>Returns advice to print before the command that continues a procedure, or "".</summary>
+    /// <remarks>That command names the admins of the last run, who may have been too few.</remarks>
     public static string HintFor(string command) =>
         command switch
         {

@@ -9,12 +9,12 @@ public sealed record RootFacts(string? ShareSet = null, IReadOnlyDictionary<stri
 {
     internal static RootFacts Read(Layout layout, HsmStatus hsm)
     {
-        var state = layout.Hsm(hsm.Id);
+        var hsmFolder = layout.Hsm(hsm.Id);
         return new(
-            RootOfTrustFiles.SetOf(state),
-            RootOfTrustFiles.PcrsOf(state),
+            RootOfTrustFiles.SetOf(hsmFolder),
+            RootOfTrustFiles.PcrsOf(hsmFolder),
             RootOfTrustFiles.FindRootKeyCopy(layout, hsm.Hsm),
-            RootOfTrustFiles.HasTpmLeftovers(state)
+            RootOfTrustFiles.HasTpmLeftovers(hsmFolder)
         );
     }
 }

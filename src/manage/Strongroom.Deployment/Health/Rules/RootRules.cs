@@ -81,6 +81,8 @@ internal static class RootRules
     private static IEnumerable<Finding> CheckTpm(HsmStatus hsm, HealthFacts facts)
     {
         var root = facts.Roots.GetValueOrDefault(hsm.Hsm) ?? new();
+
+        // A PCR's value here is false if the machine measures nothing into it.
         var unmeasuredPcrs = root.Pcrs?.Where(pcr => !pcr.Value).Select(pcr => pcr.Key).ToArray();
         if (root.Pcrs is { Count: 0 })
         {
@@ -108,6 +110,7 @@ internal static class RootRules
         Finding Weak(string text, string step) => new(FindingKind.WeakRoot, hsm.Hsm, $"{hsm.Hsm} {text}", step);
     }
 
+    // Warns about each cluster whose HSMs are opened by different sets of recovery shares.
     private static IEnumerable<Finding> CheckShareSets(HealthFacts facts)
     {
         (string Hsm, string? Cluster, string? Set)[] allHsms =

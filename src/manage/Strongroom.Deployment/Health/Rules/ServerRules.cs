@@ -13,6 +13,7 @@ internal static class ServerRules
     public static IEnumerable<Finding> Find(HealthFacts facts) =>
         [.. CheckProcess(facts), .. CheckEachServer(facts.Layout, facts.Status, facts.Host), .. CheckEnrolledKmsServers(facts.Status)];
 
+    // Says why the servers' process has not answered. Without an endpoint, the finding stops only XKS calls.
     private static IEnumerable<Finding> CheckProcess(HealthFacts facts)
     {
         var status = facts.Status;

@@ -22,10 +22,9 @@ public sealed record StartTrial(string? ExternalKey = null, string? ExternalKeyF
             // A sealed HSM tries its key by itself, and its state has the cause.
             var key = hsm.State is HsmRunState.Sealed or HsmRunState.Starting ? null : RootOfTrustFiles.ExternalKeyOf(layout.Hsm(hsm.Id));
             var keyFault = key is null ? null : await ExternalKeyTrial.FindFaultAsync(layout, hsm, cancel, isUnattended);
-            trials[hsm.Hsm] = new(key, keyFault, fips?.Module, fipsFault)
-            {
-                Mark = fips is null || fipsFault is not null ? null : FipsMark.Of(fips.Module, fips.Config, fips.Certificate),
-            };
+            var workingFips = fipsFault is null ? fips : null;
+            ulong? mark = workingFips is null ? null : FipsMark.Of(workingFips.Module, workingFips.Config, workingFips.Certificate);
+            trials[hsm.Hsm] = new(key, keyFault, fips?.Module, fipsFault) { Mark = mark };
         }
 
         return trials;

@@ -10,14 +10,14 @@ internal static class UpdateRules
 
     public static IEnumerable<Finding> Find(HealthFacts facts, string installed)
     {
-        var upgrade = $"To restart the machines one at a time, without sealing their HSMs, run:\n{OwnCommand.In(facts.Layout, "upgrade")}";
+        var remedy = $"To restart the machines one at a time, without sealing their HSMs, run:\n{OwnCommand.In(facts.Layout, "upgrade")}";
 
         // VersionRules already asks for the restart of an older version.
         foreach (var hsm in facts.Status.Hsms.Where(hsm => hsm.Report.Version == installed))
         {
             if (hsm.Report.ReplacedFiles is [_, ..] files)
             {
-                yield return new(FindingKind.OlderProgram, hsm.Hsm, $"{hsm.Hsm} still runs code that an update has replaced: {NameFirstFiles(files)}", upgrade);
+                yield return new(FindingKind.OlderProgram, hsm.Hsm, $"{hsm.Hsm} still runs code that an update has replaced: {NameFirstFiles(files)}", remedy);
             }
         }
 
@@ -28,7 +28,7 @@ internal static class UpdateRules
                 FindingKind.OlderProgram,
                 "processes",
                 $"these processes still run code that an update has replaced ({NameFirstFiles(facts.Outdated.SelectMany(process => process.Files))}): {string.Join(", ", names)}",
-                upgrade
+                remedy
             );
         }
     }

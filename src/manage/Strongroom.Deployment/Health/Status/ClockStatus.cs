@@ -29,14 +29,15 @@ public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
             .OfType<ClockStatus>()
             .MaxBy(status => status.Late);
 
+    /// <summary>Computes how long the recent clock jumps delay deletions. Returns null for less than an hour.</summary>
     internal static ClockStatus? Of(TimeRecord time)
     {
-        // Each entry says how far the clock was ahead until the next entry. Only recent ones count, because a waiting
-        // period has an end date by the clock at its start. `Owed` is time between boots that is not counted yet.
+        // Each entry of Jumps says how far the clock was ahead until the next entry. Only recent entries count,
+        // because the end of a waiting period is computed from the clock at its start.
         bool IsRecent(int i) => i == time.Jumps.Length - 1 || time.Counted - time.Jumps[i + 1].At < ShownFor;
         var recentJumps = time.Jumps.Where((_, i) => IsRecent(i)).ToArray();
         var ahead = recentJumps[^1].Ahead - recentJumps.Min(jump => jump.Ahead);
-        var delay = ahead + time.Owed;
+        var delay = ahead + time.Owed; // Owed is time between boots that is not counted yet.
         if (delay < MinJump)
         {
             return null;

@@ -34,7 +34,8 @@ public sealed class KmsKeyArrival(Layout layout, TimeProvider time)
         return [.. others.Where(other => other.Report.Module.LacksKmsKeys).Select(other => other.Hsm)];
     }
 
-    /// <exception cref="RefusalException">Further waiting is of no use.</exception>
+    /// <summary>Returns true if the HSM serves and has the domain keys, and false if the caller should wait.</summary>
+    /// <exception cref="RefusalException">The time is over, or the HSM has failed or refuses its store.</exception>
     internal static bool HasArrived(HsmRecord hsm, HsmState state, bool lacksKeys, string? reportedCause, bool isLate)
     {
         var serves = state is HsmState.Active or HsmState.Initialized;

@@ -13,7 +13,8 @@ internal static class MemberCertificate
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
-    /// <summary>Asks a member of etcd for its certificate. It sends nothing after the TLS handshake.</summary>
+    /// <summary>Returns when a member's certificate expires. Null if the TLS handshake did not show it.</summary>
+    /// <remarks>Nothing is sent after the handshake.</remarks>
     /// <param name="member">HOST:PORT.</param>
     /// <param name="access">This machine's client certificate and the members' CA. Without them, etcd would log a refused client.</param>
     /// <param name="cancel">Stops waiting. The result is then null.</param>

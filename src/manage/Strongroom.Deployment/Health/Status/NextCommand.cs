@@ -16,10 +16,7 @@ public static class NextCommand
         hsm.State switch
         {
             HsmRunState.Sealed => In(directory, "unseal"),
-            HsmRunState.Blank or HsmRunState.Uninitialized or HsmRunState.Initialized when FindProcedure(directory, hsm) is { } entry => ToRepeat(
-                directory,
-                entry
-            ),
+            _ when IsNotSetUp(hsm) && FindProcedure(directory, hsm) is { } entry => ToRepeat(directory, entry),
             HsmRunState.Unaccepted when FindProcedure(directory, hsm) is { Backup: not null } restore => ToRepeat(directory, restore),
             HsmRunState.Blank when hsm.JoinsFromElsewhere => In(directory, "hsm enroll", "--cluster", hsm.Cluster),
             HsmRunState.Blank when hsm.JoinsHere => In(directory, "hsm create", ["--cluster", hsm.Cluster, .. CeremonyOption(hsm), "--as", "admin"]),
@@ -36,6 +33,7 @@ public static class NextCommand
             _ => "",
         };
 
+    /// <summary>Returns the command for a deployment without an HSM: its unfinished procedure, or a set-up.</summary>
     public static string ToCreateHsm(string directory)
     {
         if (ListUnfinished(directory) is [.., var entry])
@@ -58,16 +56,20 @@ public static class NextCommand
     internal static bool MayHaveNewerCopy(string directory, HsmStatus hsm) =>
         new ForkFiles(new Layout(directory).Hsm(hsm.Id)).Missing.Any(commit => !commit.IsOwn || FindMember(directory, hsm) is not null);
 
+    /// <summary>Returns the command line that continues a command, with its options from the journal.</summary>
     internal static string ToContinue(string directory, string command) =>
         OwnCommand.Stored(directory, command, Array.Find(ListUnfinished(directory), entry => entry.Command == command)?.Options ?? []);
 
+    private static bool IsNotSetUp(HsmStatus hsm) => hsm.State is HsmRunState.Blank or HsmRunState.Uninitialized or HsmRunState.Initialized;
+
     private static string ToRepeat(string directory, JournalEntry entry) => OwnCommand.Stored(directory, entry.Command, entry.Options);
 
-    // The entry of a set-up has an empty cluster id. It belongs to the deployment's first cluster.
-    private static JournalEntry? FindProcedure(string directory, HsmStatus hsm) =>
-        Array.Find(ListUnfinished(directory), entry =>
-            entry.Cluster == hsm.Cluster || (entry.Cluster == "" && DeploymentFile.Read(new(directory)).Clusters.FirstOrDefault()?.Cluster == hsm.Cluster)
-        );
+    // Finds the unfinished procedure of the HSM's cluster. A set-up has no cluster id, and means the first cluster.
+    private static JournalEntry? FindProcedure(string directory, HsmStatus hsm)
+    {
+        bool IsInFirstCluster() => DeploymentFile.Read(new(directory)).Clusters.FirstOrDefault()?.Cluster == hsm.Cluster;
+        return Array.Find(ListUnfinished(directory), entry => entry.Cluster == hsm.Cluster || (entry.Cluster == "" && IsInFirstCluster()));
+    }
 
     private static JournalEntry[] ListUnfinished(string directory) =>
         Array.FindAll(new Journal(new Layout(directory)).ReadIfIntact(), entry => !entry.IsPaused);

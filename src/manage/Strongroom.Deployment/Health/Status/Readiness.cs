@@ -58,7 +58,8 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
         return (await WaitForHsmsAsync(new StatusReader(layout, _time), hsm, cancel)).Hsms.Single();
     }
 
-    // Waits for one HSM, or for all if `only` is null. HSMs don't run while their records are copied to a new etcd.
+    // Waits until one HSM, or all if `only` is null, has started or keeps failing. It does not wait for the HSMs of a
+    // cluster whose records are being copied to a new etcd, because they don't run.
     private async Task<DeploymentStatus> WaitForHsmsAsync(StatusReader reader, string? only, CancellationToken cancel)
     {
         var startsBefore = new Dictionary<string, int>();

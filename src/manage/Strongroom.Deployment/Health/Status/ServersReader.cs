@@ -14,6 +14,7 @@ internal sealed class ServersReader(Layout layout)
     /// <returns>Null if their process does not answer.</returns>
     public Task<ChildReport[]?> AskAsync(CancellationToken cancel) => SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel);
 
+    /// <summary>Returns the status with the states of the endpoint, the KMS and the other servers.</summary>
     /// <param name="status">Must have the supervisor's report.</param>
     /// <param name="answer">The reports of the servers' process. Null if it has not answered.</param>
     public DeploymentStatus Add(DeploymentStatus status, ChildReport[]? answer)
@@ -49,9 +50,10 @@ internal sealed class ServersReader(Layout layout)
         };
     }
 
-    // The finding's code for damaged settings. A running server has already read them, so only its next start fails.
+    // Returns the finding's code for damaged settings if the server still runs: then only its next start fails.
     private static string? CodeIfRunning(ChildReport? report) => report?.State == ChildState.Running ? FindingKind.KeyFileMissing.Code : null;
 
+    // Servers of earlier releases report no obstacle, so it is derived from their message.
     private static KmsObstacle ObstacleOf(ChildReport? report)
     {
         if (report?.Obstacle is null)
@@ -65,9 +67,9 @@ internal sealed class ServersReader(Layout layout)
     // Returns null if the deployment has no endpoint. If its record is lost or damaged, URL and region are empty.
     private EndpointStatus? ReadEndpoint(Dictionary<string, ChildReport> reports, string? trouble)
     {
+        var report = reports.GetValueOrDefault(ChildReport.EndpointName);
         try
         {
-            var report = reports.GetValueOrDefault(ChildReport.EndpointName);
             var files = new EndpointFiles(layout);
             if (files.Read() is not { } endpoint)
             {
@@ -88,8 +90,7 @@ internal sealed class ServersReader(Layout layout)
         catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
         {
             var cause = broken is RefusalException { Remedy: { } remedy } ? $"{broken.Message.TrimEnd('.')}. {remedy.TrimEnd('.')}" : broken.Message;
-            var code = CodeIfRunning(reports.GetValueOrDefault(ChildReport.EndpointName));
-            return new EndpointStatus(Url: "", Region: "", IsServing: false, cause) { Code = code };
+            return new EndpointStatus(Url: "", Region: "", IsServing: false, cause) { Code = CodeIfRunning(report) };
         }
     }
 

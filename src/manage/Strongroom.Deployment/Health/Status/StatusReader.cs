@@ -42,21 +42,21 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     /// <summary>Adds everything else to the HSMs' status. Parts that exceed the budget get a fallback.</summary>
     internal async Task<DeploymentStatus> ReadAsync(Task<DeploymentStatus> hsms, TimeBudget budget, CancellationToken cancel)
     {
-        // Start all questions before awaiting any, because each takes several seconds if an HSM does not answer.
-        var servers = _servers.AskAsync(cancel);
-        var elsewhere = ReadElsewhereAsync(cancel);
+        // Start all requests before awaiting any, because each takes several seconds if an HSM does not answer.
+        var serversTask = _servers.AskAsync(cancel);
+        var elsewhereTask = ReadElsewhereAsync(cancel);
         var list = MachineList.Find(layout);
         var canAskMachines = list is { Member: { Transfer: null, Peers: not null } };
         var machines = canAskMachines ? MachinesReader.ReadAsync(list!, budget, cancel) : null;
-        var forks = ForkStatus.ReadAsync(layout, machines, cancel);
+        var forksTask = ForkStatus.ReadAsync(layout, machines, cancel);
         var hsmStatus = await hsms;
         var etcd = AddEtcdAsync(hsmStatus, cancel);
         var settings = Task.Run(() => CheckSettings(hsmStatus), cancel);
         var backups = Task.WhenAll(BackupCheck.Run(layout, _time.GetUtcNow(), hsmStatus.Hsms).Select(WithGapAsync));
-        var withServers = _servers.Add(hsmStatus, await servers);
+        var withServers = _servers.Add(hsmStatus, await serversTask);
         var etcdInTime = budget.OrAsync(etcd, hsmStatus, "etcd");
         var settingsInTime = budget.OrAsync(settings, [], "the shared settings");
-        var elsewhereInTime = budget.OrAsync(elsewhere, [], machines is null ? "the HSMs of other machines" : null);
+        var elsewhereInTime = budget.OrAsync(elsewhereTask, [], machines is null ? "the HSMs of other machines" : null);
         return withServers with
         {
             OtherServers = ReadOtherServers(withServers),
@@ -65,35 +65,36 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             Backups = await backups,
             Elsewhere = await elsewhereInTime,
             Machines = machines is null ? null : await machines,
-            Forks = await forks,
-            HasAskedOthers = machines is not null || elsewhere.IsCompleted,
+            Forks = await forksTask,
+            HasAskedOthers = machines is not null || elsewhereTask.IsCompleted,
         };
 
-        Task<BackupStatus> WithGapAsync(BackupStatus old) => budget.OrAsync(AddGapAsync(old, hsmStatus, cancel), old);
+        Task<BackupStatus> WithGapAsync(BackupStatus backup) => budget.OrAsync(AddGapAsync(backup, hsmStatus, cancel), backup);
     }
 
+    // Adds what the newest backup lacks. That needs an active HSM, and the time and store position of that backup.
     private async Task<BackupStatus> AddGapAsync(BackupStatus backups, DeploymentStatus status, CancellationToken cancel)
     {
         var hasActiveHsm = status.Hsms.Any(hsm => hsm.Cluster == backups.Cluster && hsm.State == HsmRunState.Active);
         var lastBackup = backups.LastOfAnyMachine ?? backups.Last;
-        if (!hasActiveHsm || backups.Position is not { } position || lastBackup is not { } made)
+        if (!hasActiveHsm || backups.Position is not { } position || lastBackup is not { } backupTime)
         {
             return backups;
         }
 
-        var gap = await BackupGap.FindAsync(layout, backups.Cluster, position, made, AnswerWithin, cancel);
+        var gap = await BackupGap.FindAsync(layout, backups.Cluster, position, backupTime, AnswerWithin, cancel);
         return backups with { NewKeys = gap.Keys, MayLackChanges = gap.Exists };
     }
 
     /// <summary>Reads only the state of the HSMs. This does not read the configuration files of the servers, so it works even if they are invalid.</summary>
     public Task<DeploymentStatus> ReadHsmsAsync(CancellationToken cancel) => ReadHsmsAsync(only: null, cancel);
 
-    /// <param name="only">The id of the HSM to ask. Null: all HSMs.</param>
+    /// <summary>Reads the state of the HSM with the id <paramref name="only"/>, or of all HSMs if it is null.</summary>
     internal async Task<DeploymentStatus> ReadHsmsAsync(string? only, CancellationToken cancel)
     {
         var deployment = DeploymentFile.Read(layout);
-        var supervisor = PidFile.Holder(layout);
-        var children = AskSupervisorAsync(supervisor, cancel);
+        var supervisorPid = PidFile.Holder(layout);
+        var children = AskSupervisorAsync(supervisorPid, cancel);
         var clusters = deployment.Clusters.ToDictionary(cluster => cluster.Cluster);
         var asked = deployment.Hsms.Where(hsm => only is null || hsm.Hsm == only);
         var rows = await Task.WhenAll(asked.Select(hsm => ReadAsync(hsm, children, cancel)));
@@ -104,7 +105,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
                 JoinsFromElsewhere = clusters.GetValueOrDefault(row.Cluster) is { Mode: DeployedCluster.UnknownMode },
             }
         );
-        return new DeploymentStatus(layout.Root, supervisor ?? 0, [.. completedRows])
+        return new DeploymentStatus(layout.Root, supervisorPid ?? 0, [.. completedRows])
         {
             Processes = await children,
             Unfinished = deployment.Clusters.Select(cluster => cluster.Member?.Unfinished).FirstOrDefault(command => command is not null),
@@ -131,7 +132,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     private Finding[] CheckSettings(DeploymentStatus status) =>
         new SharedSettings(layout, MoreSettings).Check(_time.GetUtcNow(), cluster => status.Hsms.Any(hsm => hsm.Cluster == cluster && hsm.IsServing));
 
-    /// <summary>Adds the members of etcd, except those of clusters that have one on each machine.</summary>
+    /// <summary>Adds the members of etcd. Skips clusters with a member on each machine, which Machines shows.</summary>
     public async Task<DeploymentStatus> AddEtcdAsync(DeploymentStatus status, CancellationToken cancel)
     {
         var deployment = DeploymentFile.Read(layout);
@@ -152,6 +153,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         return status with { Etcd = [.. ownMembers, .. ListForeign(status.Hsms.Where(hsm => unmanaged.Contains(hsm.Cluster)))] };
     }
 
+    // Returns the versions of the enrolled KMS servers other than this machine's. Empty unless the KMS serves here.
     private ServerVersion[] ReadOtherServers(DeploymentStatus status)
     {
         if (status.Kms is not { IsServing: true })
@@ -184,7 +186,8 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         group member.IsUp by (member.Name, member.Address) into views
         let isUp = views.Contains(true)
         let whyDown = views.Key.Address.Length == 0 ? "it was added, but has not started yet" : "it does not answer the HSMs of this machine"
-        select new EtcdStatus(views.Key.Name, isUp ? EtcdState.Healthy : EtcdState.Down, views.Key.Address, 0, 0, isUp ? "" : whyDown);
+        let state = isUp ? EtcdState.Healthy : EtcdState.Down
+        select new EtcdStatus(views.Key.Name, state, views.Key.Address, Pid: 0, Starts: 0, Cause: isUp ? "" : whyDown);
 
     /// <summary>Whether an HSM is blank, and another HSM of its cluster is already set up.</summary>
     internal static bool JoinsOneOf(HsmStatus[] all, HsmStatus hsm) =>
@@ -225,6 +228,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     public async Task<EndpointStatus?> ReadEndpointAsync(CancellationToken cancel) =>
         (await AskServersAsync(new(layout.Root, PidFile.Holder(layout) ?? 0, Hsms: []), cancel)).Endpoint;
 
+    // Adds the servers' states. If their process does not answer, the supervisor's report supplies the cause.
     private async Task<DeploymentStatus> AskServersAsync(DeploymentStatus status, CancellationToken cancel)
     {
         var answer = await _servers.AskAsync(cancel);
@@ -236,13 +240,14 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         return _servers.Add(status, answer);
     }
 
+    // Asks one HSM for its state. If it does not answer, it counts as down, and the supervisor's report says why.
     private async Task<HsmStatus> ReadAsync(HsmRecord hsm, Task<Dictionary<string, ChildReport>?> children, CancellationToken cancel)
     {
-        var description = DescribeAsync(hsm, cancel);
+        var reportTask = DescribeAsync(hsm, cancel);
         var child = (await children)?.GetValueOrDefault(hsm.Hsm);
         try
         {
-            var report = await description;
+            var report = await reportTask;
             var isStarting = (HsmState)report.State == HsmState.Sealed && RootsOfTrust.IsStarting(report);
             var state = isStarting ? HsmRunState.Starting : (HsmRunState)report.State;
 

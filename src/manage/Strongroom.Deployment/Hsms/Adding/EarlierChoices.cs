@@ -39,7 +39,7 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
         }
     }
 
-    /// <param name="given">See <see cref="NewHsm.Given"/>.</param>
+    /// <summary>Throws if a typed option (<see cref="NewHsm.Given"/>) differs from the earlier run's choice.</summary>
     public void Require(IEnumerable<(string Name, string Value)> given, string howToBeginAgain)
     {
         List<string> conflicts = [];

@@ -17,7 +17,7 @@ public sealed class HostAdmission(Layout layout, IProgress<ProgressReport> progr
     /// <summary>Reads the application, if the file is the one that the new machine wrote.</summary>
     public static SentApplication Read(string file, string sha256) => SentFile.Read(file, sha256, SentJson.Default.SentApplication);
 
-    /// <summary>Admits only an HSM, with the identity CAs in the folder <paramref name="ceremony"/>.</summary>
+    /// <summary>Admits an HSM without a KMS server, with the identity CAs in <paramref name="ceremony"/>.</summary>
     /// <param name="passphrase">Empty if the CAs' keys are not encrypted.</param>
     public async Task<string> AdmitAsync(
         SentApplication application,
@@ -26,7 +26,11 @@ public sealed class HostAdmission(Layout layout, IProgress<ProgressReport> progr
         WireAdminWord[] credentials,
         string file,
         CancellationToken cancel
-    ) => SentFile.Write(file, await AnswerAsync(application, ceremony, passphrase, credentials, cancel), SentJson.Default.SentAdmission);
+    )
+    {
+        var admission = await AnswerAsync(application, ceremony, passphrase, credentials, cancel);
+        return SentFile.Write(file, admission, SentJson.Default.SentAdmission);
+    }
 
     /// <summary>Like <see cref="AdmitAsync"/>, but returns the admission instead of writing it.</summary>
     internal async Task<SentAdmission> AnswerAsync(
@@ -54,14 +58,9 @@ public sealed class HostAdmission(Layout layout, IProgress<ProgressReport> progr
             throw new RefusalException($"This machine has no KMS for {cluster.Cluster}.", "Repeat `strongroom hsm enroll` without --with-servers.");
         }
 
-        var approved = await new PendingRequests(layout, cluster).AwaitAsync(
-            HsmAdmission.OperationsOf(application),
-            Waits,
-            progress,
-            time,
-            cancel,
-            application.IdentityRequest
-        );
+        var requests = new PendingRequests(layout, cluster);
+        var operations = HsmAdmission.OperationsOf(application);
+        var approved = await requests.AwaitAsync(operations, Waits, progress, time, cancel, application.IdentityRequest);
         var answer = await admission.AdmitAsync(application, HsmCertificates.Parse(approved.Answer), PendingRequests.Credentials, cancel);
         return SentFile.Write(file, answer with { Endpoint = endpoint }, SentJson.Default.SentAdmission);
     }

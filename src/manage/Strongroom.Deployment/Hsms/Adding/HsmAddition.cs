@@ -77,11 +77,12 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
             throw new RefusalException($"{layout.Root} already has servers.", "Choose an empty --dir, or leave out --with-servers.");
         }
 
-        var cluster = new ClusterControl(layout).Adopt(id.Value, DeployedCluster.UnknownMode, time);
+        var clusters = new ClusterControl(layout);
+        var cluster = clusters.Adopt(id.Value, DeployedCluster.UnknownMode, time);
 
         // Look for the HSM of an earlier run. FindUnjoinedAsync misses one that is down, as after a reboot.
         var isNewHere = cluster.Mode == DeployedCluster.UnknownMode;
-        var earlierHsm = isNewHere ? Array.Find(new ClusterControl(layout).Hsms(cluster), candidate => !layout.HasJoined(candidate.Id)) : null;
+        var earlierHsm = isNewHere ? Array.Find(clusters.Hsms(cluster), candidate => !layout.HasJoined(candidate.Id)) : null;
         earlierHsm ??= await _provisioner.FindUnjoinedAsync(cluster, cancel);
         var hsm = earlierHsm ?? await _provisioner.CreateAsync(cluster, wanted(), cancel);
         var deleteCluster = OwnCommand.In(layout, "cluster delete", id.Value);
@@ -104,6 +105,8 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         var commandToContinue = OwnCommand.In(layout, "hsm enroll", ["--cluster", id.Value, .. rootOption, .. fileOption, .. serversOption]);
         await _provisioner.StartAsync(hsm, commandToContinue, cancel, unsealsFromPipe: withServers);
         file ??= $"{hsm.Hsm}.application";
-        return (hsm, file, await new HsmApplicant(layout, time).ApplyAsync(hsm, root is not null, Path.GetFullPath(file), cancel, withServers));
+        var applicant = new HsmApplicant(layout, time);
+        var sha256 = await applicant.ApplyAsync(hsm, isRootChosen: root is not null, Path.GetFullPath(file), cancel, withServers);
+        return (hsm, file, sha256);
     }
 }

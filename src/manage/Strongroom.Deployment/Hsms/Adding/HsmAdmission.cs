@@ -55,7 +55,8 @@ public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
     {
         Check(application);
         var settings = InheritedSettings.Of(layout, cluster, except: application.Hsm);
-        await using var member = new ControlClient(_clusters.ControlSocket(await _clusters.ServingHsmAsync(cluster, except: application.Hsm, cancel)));
+        var servingHsm = await _clusters.ServingHsmAsync(cluster, except: application.Hsm, cancel);
+        await using var member = new ControlClient(_clusters.ControlSocket(servingHsm));
         var admission = await member.AdmitRemoteHsmAsync(
             application.Application,
             issued.Owner,
@@ -100,14 +101,15 @@ public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
         }
     }
 
-    // Admins see the stated values, but the member stores the signed ones: [[1, cluster, HSM, wrapping key, address, …], signature]. It verifies the signature.
+    // Admins see the application's plain values, but the admitting HSM stores the signed ones, so both must be equal.
+    // That HSM verifies the signature. The format is [[1, cluster, HSM, wrapping key, address, …], signature].
     private static bool IsAsSigned(SentApplication application)
     {
         try
         {
-            var statement = new CborReader(application.Application);
-            statement.ReadStartArray();
-            var reader = new CborReader(statement.ReadByteString());
+            var envelope = new CborReader(application.Application);
+            envelope.ReadStartArray();
+            var reader = new CborReader(envelope.ReadByteString());
             reader.ReadStartArray();
             var signed = (reader.ReadInt32(), reader.ReadTextString(), reader.ReadTextString());
             reader.SkipValue();

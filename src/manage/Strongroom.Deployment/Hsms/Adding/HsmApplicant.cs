@@ -61,7 +61,7 @@ public sealed class HsmApplicant(Layout layout, TimeProvider time)
         return (cluster, hsm);
     }
 
-    /// <summary>Puts the enrolled KMS server into use, unless that is done.</summary>
+    /// <summary>Sets up this machine's endpoint and its enrolled KMS server, unless an earlier run has.</summary>
     /// <param name="model">The endpoint of another machine.</param>
     internal void CreateServers(HsmRecord hsm, EndpointRecord model, IPAddress address)
     {
@@ -75,6 +75,7 @@ public sealed class HsmApplicant(Layout layout, TimeProvider time)
         }
     }
 
+    /// <summary>Installs the certificates and the admission if the HSM is blank, and finishes the join.</summary>
     internal async Task<DeployedCluster> JoinAsync(HsmRecord hsm, SentAdmission admission, CancellationToken cancel)
     {
         await using var control = new ControlClient(_clusters.ControlSocket(hsm));

@@ -39,28 +39,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
         var draft = new HsmDraft(layout, hsm);
         try
         {
-            var namesFipsModule = wanted.Options.Any(option => option.StartsWith("--fips-", StringComparison.Ordinal));
-            string[] arguments =
-            [
-                "create",
-                "--state",
-                draft.Path,
-                "--hsm",
-                record.Hsm,
-                "--address",
-                record.Address,
-                "--store",
-                wanted.Store ?? new ClusterStore(layout, cluster).Location,
-                "--root-of-trust",
-                record.RootOfTrust,
-                .. wanted.Options,
-                .. DevelopmentMode.IsOf(cluster.Cluster) ? ["--development"] : Array.Empty<string>(),
-                .. namesFipsModule ? [] : UsualFipsModule(cluster)?.Options ?? [],
-                .. FindTemplate(cluster, record, wanted) is { } template ? ["--like", template] : Array.Empty<string>(),
-                "--zone",
-                record.Zone,
-                .. StoreOptions(cluster),
-            ];
+            var arguments = BuildCreateArguments(cluster, record, wanted, draft.Path);
             var checksShares = !RootsOfTrust.NeedsPerson(record.RootOfTrust) && wanted.Options.Contains("--share-set");
             var takesPassphrase = RootsOfTrust.HasPassphrase(record.RootOfTrust) || checksShares;
             commands.ForgetSecrets();
@@ -94,10 +73,23 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
         return record;
     }
 
+    private string[] BuildCreateArguments(DeployedCluster cluster, HsmRecord record, NewHsm wanted, string folder)
+    {
+        var store = wanted.Store ?? new ClusterStore(layout, cluster).Location;
+        string[] required = ["--state", folder, "--hsm", record.Hsm, "--address", record.Address, "--store", store];
+        string[] development = DevelopmentMode.IsOf(cluster.Cluster) ? ["--development"] : [];
+        var namesFipsModule = wanted.Options.Any(option => option.StartsWith("--fips-", StringComparison.Ordinal));
+        var defaultFips = namesFipsModule ? null : UsualFipsModule(cluster);
+        string[] like = FindTemplate(cluster, record, wanted) is { } template ? ["--like", template] : [];
+        string[] optional = [.. wanted.Options, .. development, .. defaultFips?.Options ?? [], .. like];
+        return ["create", .. required, "--root-of-trust", record.RootOfTrust, .. optional, "--zone", record.Zone, .. StoreOptions(cluster)];
+    }
+
     private static string[] StoreOptions(DeployedCluster cluster)
     {
         if (cluster.Member is null)
         {
+            // The mode is unknown if the cluster's HSMs are on other machines. They have already created the store.
             return cluster.Mode == DeployedCluster.UnknownMode ? ["--store-exists"] : [];
         }
 

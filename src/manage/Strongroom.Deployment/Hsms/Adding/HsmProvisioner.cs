@@ -15,8 +15,8 @@ namespace Strongroom.Deployment.Hsms.Adding;
 /// lock (<see cref="HsmChanges"/>).
 /// </summary>
 /// <remarks>
-/// <c>again</c> is the command with which a person continues if the HSM stays sealed. <c>passphrase</c> opens the keys of the roots in the folder
-/// <c>ceremony</c>, and is empty if they are not encrypted.
+/// <c>again</c> is the command with which a person continues if the HSM stays sealed. <c>passphrase</c> opens the keys
+/// of the roots in the folder <c>ceremony</c>, and is empty if they are not encrypted.
 /// </remarks>
 public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)
 {
@@ -66,14 +66,14 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         // A run that was killed just after it listed the HSM has left it marked as a draft.
         HsmStateFolders.MarkFinished(layout.Hsm(hsm.Id));
         var state = RequireRunning(await StartProcessAsync(hsm, cancel));
-        var secret = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
+        var secretName = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
 
         var canUnseal = commands.Source is SecretSource.Terminal or SecretSource.File || unsealsFromPipe;
         if (state == HsmRunState.Sealed && canUnseal)
         {
             if (commands.Source == SecretSource.Terminal)
             {
-                progress.Note($"{hsm.Hsm} runs. After every start it waits for its {secret}, also now:");
+                progress.Note($"{hsm.Hsm} runs. After every start it waits for its {secretName}, also now:");
             }
 
             // Ignore the exit code: the command also fails if the service has unsealed the HSM meanwhile.
@@ -84,7 +84,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         if (state == HsmRunState.Sealed)
         {
             throw new RefusalException(
-                $"{hsm.Hsm} of {hsm.Cluster} is made and waits, sealed, for its {secret}. Next:",
+                $"{hsm.Hsm} of {hsm.Cluster} is made and waits, sealed, for its {secretName}. Next:",
                 $"{OwnCommand.In(layout, "unseal")}\n{again}"
             );
         }
@@ -171,7 +171,8 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         return (await readiness.StartAsync(cancel)).Hsms.Single(status => status.Hsm == hsm.Hsm);
     }
 
-    // Callers without a mark count the HSMs themselves, so they do want another one.
+    // Finds the HSM that a recent, interrupted run of the same command has marked, and removes outdated marks.
+    // Callers without a mark get null: they count the HSMs themselves, so they do want another one.
     private async Task<HsmRecord?> FindMarkedAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel)
     {
         if (wanted.Mark is not { } mark)
@@ -218,7 +219,8 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         return status.State is HsmRunState.Down or HsmRunState.Failed;
     }
 
-    // The API's callers see a server's message, so it must not name this machine's processes and sockets.
+    // Returns the HSM's state, or throws if it has failed to start. In a server, the API's callers see the message, so
+    // it must not name this machine's processes and sockets.
     private HsmRunState RequireRunning(HsmStatus hsm) =>
         hsm.State switch
         {

@@ -43,7 +43,8 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         await WarnOfSeededKeysAsync(cluster, cancel);
 
         // The change destroys root.key, which earlier backups need.
-        Array.ForEach([layout.Regions, layout.Backups], folder => new RootKeyCopies(layout).KeepUsedIn(folder, hsms));
+        new RootKeyCopies(layout).KeepUsedIn(layout.Regions, hsms);
+        new RootKeyCopies(layout).KeepUsedIn(layout.Backups, hsms);
         var replacesClusterKey = false;
         foreach (var hsm in hsms)
         {
@@ -76,7 +77,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         );
     }
 
-    /// <summary>Waits until an HSM has replaced the cluster key. It retries if another HSM came first.</summary>
+    /// <summary>Waits until an HSM has replaced the cluster key. The HSM retries if another HSM came first.</summary>
     internal async Task AwaitFinishedAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var poll = new PollTimer(TimeSpan.FromMinutes(1), time);
@@ -107,7 +108,8 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
     {
         try
         {
-            if ((HsmState)(await _clusters.DescribeHsmAsync(hsm, cancel)).State is not (HsmState.Sealed or HsmState.Failed))
+            var state = (HsmState)(await _clusters.DescribeHsmAsync(hsm, cancel)).State;
+            if (state is not (HsmState.Sealed or HsmState.Failed))
             {
                 return;
             }
@@ -170,12 +172,11 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         RootsOfTrust.Follow(layout, hsm); // Also after a refusal, because an earlier run may have been interrupted here.
         if (!isChanged)
         {
-            throw new RefusalException(
+            var outcome =
                 RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id)) == versionBefore
                     ? $"{hsm.Hsm} keeps its root of trust; the line above says why."
-                    : $"{hsm.Hsm} has its new root of trust, but the change was interrupted. Unseal it with the new secret from now on.",
-                $"Remove the cause, and repeat the command for {hsm.Hsm}."
-            );
+                    : $"{hsm.Hsm} has its new root of trust, but the change was interrupted. Unseal it with the new secret from now on.";
+            throw new RefusalException(outcome, $"Remove the cause, and repeat the command for {hsm.Hsm}.");
         }
 
         if (hsm.RootOfTrust == RootsOfTrust.InFile)

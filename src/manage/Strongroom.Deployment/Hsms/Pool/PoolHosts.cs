@@ -79,31 +79,11 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         var usesFips = new ClusterControl(layout).Hsms(cluster).Any(own => FipsFiles.Of(layout, own.Id) is not null);
 
         // The other machine may run an earlier release, so all remote commands keep the first released spelling.
-        string[] enroll =
-        [
-            "strongroom",
-            "host",
-            "enroll",
-            "--dir",
-            host.Directory,
-            "--cluster",
-            cluster.Cluster,
-            "--hsm",
-            hsm,
-            "--zone",
-            host.Zone,
-            "--address",
-            host.Address,
-            "--etcd-endpoints",
-            string.Join(',', etcdMembers),
-            "--etcd-ca",
-            host.EtcdCa,
-            "--etcd-cert",
-            host.EtcdCertificate,
-            "--etcd-key",
-            host.EtcdKey,
-            .. usesFips ? ["--machine-fips-module"] : (string[])[],
-        ];
+        string[] hsmOptions = ["--cluster", cluster.Cluster, "--hsm", hsm, "--zone", host.Zone, "--address", host.Address];
+        string[] tlsFiles = ["--etcd-ca", host.EtcdCa, "--etcd-cert", host.EtcdCertificate, "--etcd-key", host.EtcdKey];
+        string[] etcdOptions = ["--etcd-endpoints", string.Join(',', etcdMembers), .. tlsFiles];
+        string[] fipsOption = usesFips ? ["--machine-fips-module"] : [];
+        string[] enroll = ["strongroom", "host", "enroll", "--dir", host.Directory, .. hsmOptions, .. etcdOptions, .. fipsOption];
 
         // The two commands take files. The shell lines pass them through standard output and standard input.
         var application = await host.RunAsync(
@@ -144,6 +124,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
 
     private bool IsAttended(DeployedCluster cluster) => new ClusterControl(layout).RootOfTrust(cluster) != RootsOfTrust.InFile;
 
+    // Refuses a new machine if there are clusters in etcd, but the API can create an HSM for none of them.
     private void RequireUnattended(PoolHost host)
     {
         if (Attended is [var cluster, ..] && InEtcd.All(IsAttended))

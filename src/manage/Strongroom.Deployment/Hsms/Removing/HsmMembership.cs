@@ -118,7 +118,8 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         );
     }
 
-    // Returns whether the cluster knows the HSM. It may not know an HSM whose creation was interrupted.
+    // Asks a remaining HSM to allow the removal. Returns false if the cluster does not know the leaving HSM, which
+    // happens if its creation was interrupted.
     private async Task<bool> ReleaseAsync(ControlClient remaining, DeployedCluster cluster, string hsm, WireAdminWord[] credentials, CancellationToken cancel)
     {
         try

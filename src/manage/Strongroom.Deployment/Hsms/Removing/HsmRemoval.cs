@@ -94,28 +94,28 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
             { State: HsmRunState.Down, IsSilent: false, IsSupervised: false } => $"start it first with `{OwnService.StartCommand(layout.Root)}`",
             _ => "repair it first",
         };
-        return $"{hsm.Hsm} is {status.State.ToText()}, so it can't prove that it has destroyed its keys. " + $"{EndsTickets} To avoid that, {remedy}.";
+        return $"{hsm.Hsm} is {status.State.ToText()}, so it can't prove that it has destroyed its keys. {EndsTickets} To avoid that, {remedy}.";
     }
 
-    // A hung HSM can't be told from a busy one for about a minute. Without a note, the command seems to hang too.
+    // Runs the work, and shows the note if it is slow. It takes about a minute to tell a hung HSM from a busy one.
     private async Task<T> NoteIfSlowAsync<T>(string note, Func<Task<T>> work)
     {
-        var working = work();
-        Task endOrTimeout = working.WaitAsync(NoteAfter, time);
+        var workTask = work();
+        Task endOrTimeout = workTask.WaitAsync(NoteAfter, time);
         await endOrTimeout.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!working.IsCompleted)
+        if (!workTask.IsCompleted)
         {
             progress.Note(note);
         }
 
-        return await working;
+        return await workTask;
     }
 
     private async Task RemoveRemoteAsync(
         DeployedCluster cluster,
         string id,
         string? receiptFile,
-        ulong epoch,
+        ulong epochBefore,
         WireAdminWord[] credentials,
         CancellationToken cancel
     )
@@ -131,7 +131,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         }
 
         progress.Done(receipt is null ? $"{id} is removed; it is on another machine, {NotErased}" : $"{id} has destroyed its keys and is removed");
-        await ReportEpochAsync(cluster, epoch, cancel);
+        await ReportEpochAsync(cluster, epochBefore, cancel);
         ReceiverBacklog.Report(layout, cluster.Cluster, id, progress);
         progress.Line(
             "On the HSM's machine, run `strongroom cluster delete` to delete its files. If that machine has other HSMs of the cluster, run `strongroom hsm delete` there instead. The removed HSM's audit log stays on that machine."

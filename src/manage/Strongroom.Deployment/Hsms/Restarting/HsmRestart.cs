@@ -129,7 +129,8 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 
     private Task<HsmStatus> ReadAsync(HsmRecord hsm, CancellationToken cancel) => new StatusReader(layout, time).ReadHsmAsync(hsm.Hsm, cancel);
 
-    // The XKS proxy looks for new addresses only after a call has failed. So does the KMS, if it knows no other HSM.
+    // After an HSM has moved, restarts the servers that would look for its new address only after a call has failed:
+    // the XKS proxy, and the KMS if it knows no other HSM.
     private async Task MakeServersFollowAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
         var isOnlyHsm = new ClusterControl(layout).Hsms(cluster).Length == 1;
@@ -161,7 +162,21 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
             new SharedSettings(layout).UpdateHsms(cluster.Cluster);
         }
 
-        var status = await StartAgainAsync();
+        await RestartProcessAsync(hsm, isSilent, cancel);
+        if (afterStart is not null)
+        {
+            await afterStart();
+        }
+
+        // The service may have the passphrase, so give it time to unseal the HSM.
+        var status = await new Readiness(layout, time).StartAsync(cancel);
+        var poll = new PollTimer(ServiceUnsealsWithin, time);
+        while (StateOf(status) == HsmRunState.Sealed && !poll.IsOver)
+        {
+            status = await new StatusReader(layout, time).ReadAsync(cancel);
+            await poll.PauseAsync(cancel);
+        }
+
         if (StateOf(status) == HsmRunState.Sealed)
         {
             progress.Note($"{id} of {cluster.Cluster} is sealed");
@@ -194,39 +209,28 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         return isBack;
 
         HsmRunState StateOf(DeploymentStatus current) => current.Hsms.First(other => other.Hsm == id.Value).State;
+    }
 
-        async Task<DeploymentStatus> StartAgainAsync()
+    // Lets the HSM restart itself and keep its root key. If it can't, the supervisor restarts it, which may seal it.
+    private async Task RestartProcessAsync(HsmRecord hsm, bool isSilent, CancellationToken cancel)
+    {
+        var obstacle = isSilent ? "it does not answer" : await _handOver.TryAsync(hsm, cancel);
+        if (obstacle is null)
         {
-            var obstacle = isSilent ? "it does not answer" : await _handOver.TryAsync(hsm, cancel);
-            if (obstacle is not null)
-            {
-                if (RootsOfTrust.NeedsPerson(hsm.RootOfTrust))
-                {
-                    if (!MaySeal)
-                    {
-                        throw NeedsPerson(hsm, obstacle);
-                    }
-
-                    progress.Note($"The restart seals {id}, because {obstacle}.");
-                }
-
-                await new SupervisorControl(layout, time).RestartAsync(id.Value, isSilent, cancel);
-            }
-
-            if (afterStart is not null)
-            {
-                await afterStart();
-            }
-
-            // The service may have the passphrase, so give it time to unseal the HSM.
-            var current = await new Readiness(layout, time).StartAsync(cancel);
-            for (var poll = new PollTimer(ServiceUnsealsWithin, time); StateOf(current) == HsmRunState.Sealed && !poll.IsOver; await poll.PauseAsync(cancel))
-            {
-                current = await new StatusReader(layout, time).ReadAsync(cancel);
-            }
-
-            return current;
+            return;
         }
+
+        if (RootsOfTrust.NeedsPerson(hsm.RootOfTrust))
+        {
+            if (!MaySeal)
+            {
+                throw NeedsPerson(hsm, obstacle);
+            }
+
+            progress.Note($"The restart seals {hsm.Id}, because {obstacle}.");
+        }
+
+        await new SupervisorControl(layout, time).RestartAsync(hsm.Id.Value, isSilent, cancel);
     }
 
     /// <summary>
@@ -282,7 +286,8 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         }
     }
 
-    // Asks only the other HSMs. If even a serving HSM may restart, that saves the minute to tell hung from busy.
+    // Whether a silent HSM may restart even if it still serves: another HSM serves, or it is the only one and can be
+    // unsealed. This asks only the other HSMs, which saves the minute that it takes to tell hung from busy.
     private async Task<bool> MayRestartEvenIfServingAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout);
@@ -308,6 +313,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 
     private bool WouldStaySealed(HsmRecord hsm) => RootsOfTrust.NeedsPerson(hsm.RootOfTrust) && commands.Source == SecretSource.None;
 
+    // Returns the HSM with this id. If the id is null, the cluster must have exactly one HSM here.
     private static HsmRecord Find(HsmRecord[] hsms, DeployedCluster cluster, string? id, string listCommand)
     {
         if (id is not null)

@@ -17,7 +17,7 @@ public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets
     /// <summary>The upper median of the offsets. Use it to begin a period.</summary>
     public TimeSpan Latest => Offsets.Values.Order().ElementAtOrDefault(Offsets.Count / 2);
 
-    /// <param name="list">Null if the deployment has no list of machines.</param>
+    /// <summary>Asks the machines for their time. Without a list of machines (null), the result is empty.</summary>
     public static async Task<MachineClocks> ReadAsync(MachineList? list, CancellationToken cancel)
     {
         var members = (list?.Known ?? []).Where(machine => machine.Stage == MachineStage.Member);
@@ -58,5 +58,9 @@ public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets
     }
 
     /// <summary>Like <see cref="FaultOf"/>, but only if most machines agree with each other.</summary>
-    public string? CertainFaultOf(string machine) => Offsets.Keys.Count(other => FaultOf(other) is null) * 2 > Offsets.Count ? FaultOf(machine) : null;
+    public string? CertainFaultOf(string machine)
+    {
+        var rightClocks = Offsets.Keys.Count(other => FaultOf(other) is null);
+        return 2 * rightClocks > Offsets.Count ? FaultOf(machine) : null;
+    }
 }

@@ -51,9 +51,12 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
     public void Dispose() => _connection?.Etcd.Dispose();
 
-    // At least half of the database must be unused. Near the quota, MinSavedBytes is enough.
-    private static bool NeedsDefragmenting(MemberStatus status) =>
-        status.Bytes - status.UsedBytes >= Math.Max(MinSavedBytes, IsNearQuota(status) ? 0 : status.UsedBytes);
+    // Defragmenting must free at least MinSavedBytes. Unless the database is near its quota, it must also free half.
+    private static bool NeedsDefragmenting(MemberStatus status)
+    {
+        var unusedBytes = status.Bytes - status.UsedBytes;
+        return unusedBytes >= MinSavedBytes && (IsNearQuota(status) || unusedBytes >= status.UsedBytes);
+    }
 
     private static bool IsNearQuota(MemberStatus status) => status.Bytes > MemberProgram.QuotaBytes * 0.9;
 
@@ -96,6 +99,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         }
     }
 
+    /// <summary>Updates this machine's record, and takes at most one step to make its member match the list.</summary>
     internal async Task KeepAsync(CancellationToken cancel)
     {
         if (MachineList.Find(layout) is not { } currentList || new NextIdentity(currentList.Files).IsInUse)
@@ -124,8 +128,8 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
         list.Keep(machines);
         var areAllMembers = machines.All(machine => machine.Stage == MachineStage.Member);
-        var isQuiet = _isSettled && list.Files.IsTrustLoaded && areAllMembers;
-        if (isQuiet && Time.GetElapsedTime(_lastCheck) < CheckEvery)
+        var isNothingPending = _isSettled && list.Files.IsTrustLoaded && areAllMembers;
+        if (isNothingPending && Time.GetElapsedTime(_lastCheck) < CheckEvery)
         {
             return;
         }
@@ -164,6 +168,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         }
     }
 
+    // Writes this machine's HSMs and KMS server into its record if they have changed. Returns the resulting list.
     private async Task<Machine[]> UpdateOwnRecordAsync(MachineList list, IEtcdAdministrator etcd, Machine[] machines, CancellationToken cancel)
     {
         var hsms = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == list.Cluster.Cluster && layout.HasJoined(hsm.Id)).ToArray();
@@ -211,7 +216,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
     private OwnMember MemberOf(MachineList list) => new(layout, list, Time);
 
-    // Takes at most one step.
+    // One check of this machine's member. It takes at most one step, such as a restart or a promotion.
     private sealed class Round(EtcdMemberKeeper keeper, MachineList list, IEtcdAdministrator etcd, MemberView view, Machine own, Machine[] machines)
     {
         /// <returns>Whether nothing was left to do.</returns>
@@ -266,8 +271,13 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
                 return true;
             }
 
-            var isLeadingDone = !status.IsLeader || await LeadAsync(voter, cancel);
-            return isLeadingDone && await MakeRoomAsync(status, cancel);
+            if (status.IsLeader && !await LeadAsync(voter, cancel))
+            {
+                return false;
+            }
+
+            await MakeRoomAsync(status, cancel);
+            return true;
         }
 
         private async Task RestartInTurnAsync(CancellationToken cancel)
@@ -291,7 +301,8 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             return states.Any(state => state is { IsBusy: true } || (state is { FollowsRecords: true } && state.Trust != wantedTrust));
         }
 
-        // The leader removes stale learners and joins, which block later joins. False if it has removed one.
+        // Removes stale learners and joins, which block later joins, and then returns false. Otherwise,
+        // it ends the quota alarms if all members have room again.
         private async Task<bool> LeadAsync(string voter, CancellationToken cancel)
         {
             if (Array.Find(view.Listed, member => member.IsLearner && machines.All(machine => machine.PeerUrl != member.PeerUrl)) is { } orphan)
@@ -327,8 +338,9 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             return true;
         }
 
-        // A member that is being defragmented does not answer, so the others wait. A learner refuses it, and copies the leader's database instead.
-        private async Task<bool> MakeRoomAsync(MemberStatus status, CancellationToken cancel)
+        // Defragments this member if it is the next that needs it. It does not answer meanwhile, so members take turns.
+        // A learner refuses defragmentation, so it joins again and copies the leader's database instead.
+        private async Task MakeRoomAsync(MemberStatus status, CancellationToken cancel)
         {
             var queue = view
                 .Answers.Where(answer => NeedsDefragmenting(answer.Value))
@@ -338,30 +350,35 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             var canWait = status.IsLearner && !IsNearQuota(status);
             if (!isOwnTurn || canWait || !view.HasCaughtUp(own) || await IsAnyRestartingAsync(machines, cancel))
             {
-                return true;
+                return;
             }
 
             keeper.BeginStep($"this machine's member of etcd uses {status.UsedBytes >> 20} of {status.Bytes >> 20} MiB, so it is defragmented");
             await view.HandOverAsync(etcd, own, cancel);
             await (status.IsLearner ? keeper.MemberOf(list).JoinAsync(etcd, own, machines, cancel) : DefragmentAsync(cancel));
-            return true;
         }
 
-        // With fewer than three voters, each commit needs this member. So it can't fall behind, and needs no watching.
-        private Task DefragmentAsync(CancellationToken cancel) =>
-            view.Voters < 3
-                ? etcd.DefragmentAsync(own.EtcdAddress, cancel)
-                : new WatchedDefragmentation(own, Time)
+        private Task DefragmentAsync(CancellationToken cancel)
+        {
+            // With fewer than three voters, each commit needs this member. It can't fall behind, so it is not watched.
+            if (view.Voters < 3)
+            {
+                return etcd.DefragmentAsync(own.EtcdAddress, cancel);
+            }
+
+            var watched = new WatchedDefragmentation(own, Time)
+            {
+                ReadView = token => MemberView.ReadAsync(etcd, machines, token),
+                ReachesLeader = ReachesLeaderAsync,
+                Defragment = token => etcd.DefragmentAsync(own.EtcdAddress, token),
+                Restart = token =>
                 {
-                    ReadView = limit => MemberView.ReadAsync(etcd, machines, limit),
-                    ReachesLeader = ReachesLeaderAsync,
-                    Defragment = limit => etcd.DefragmentAsync(own.EtcdAddress, limit),
-                    Restart = limit =>
-                    {
-                        keeper.BeginStep("this machine has lost etcd's leader, so its member restarts instead of finishing the defragmentation");
-                        return keeper.MemberOf(list).RestartAsync(etcd, limit);
-                    },
-                }.RunAsync(cancel);
+                    keeper.BeginStep("this machine has lost etcd's leader, so its member restarts instead of finishing the defragmentation");
+                    return keeper.MemberOf(list).RestartAsync(etcd, token);
+                },
+            };
+            return watched.RunAsync(cancel);
+        }
 
         private async Task<bool> ReachesLeaderAsync(CancellationToken cancel)
         {

@@ -25,6 +25,7 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
 
     public static IEtcdAdministrator Connect(MemberFiles files) => Simulated ?? new EtcdAdministrator(files.Trusted, files.Certificate, files.Key);
 
+    /// <summary>Asks each machine's member for its status, and then a voter for etcd's list of members.</summary>
     public static async Task<MemberView> ReadAsync(IEtcdAdministrator etcd, IReadOnlyCollection<Machine> machines, CancellationToken cancel)
     {
         var trusted = machines.Where(machine => machine.Stage != MachineStage.Leaving);
@@ -33,25 +34,25 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
         var withoutList = new MemberView(Voter: null, Listed: [], answers);
 
         // Ask the leader for the list first. If a voter is slow, ask the next one too, and take the first answer.
-        List<Task<MemberView?>> views = [];
+        List<Task<MemberView?>> listings = [];
         var voters = replies.Where(reply => reply.Status is { IsLearner: false, Leader: not 0 });
         foreach (var (voter, _) in voters.OrderByDescending(reply => reply.Status!.IsLeader))
         {
             var listing = withoutList.TryListAsync(etcd, voter, cancel);
-            views.Add(listing);
+            listings.Add(listing);
             var isInTime = await Task.WhenAny(listing, Task.Delay(NextVoterAfter, cancel)) == listing;
-            if (isInTime && await listing is { } quick)
+            if (isInTime && await listing is { } quickView)
             {
-                return quick;
+                return quickView;
             }
         }
 
         // No voter has answered in time, so wait for the late ones.
-        await foreach (var view in Task.WhenEach(views))
+        await foreach (var view in Task.WhenEach(listings))
         {
-            if (await view is { } late)
+            if (await view is { } lateView)
             {
-                return late;
+                return lateView;
             }
         }
 
@@ -68,11 +69,11 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
     /// <summary>Whether the other voters that work are a majority.</summary>
     public bool HasMajorityWithout(Machine machine) => Spare >= (Votes(machine) ? 1 : 0);
 
-    /// <summary>Whether a machine's member has just answered, and is nearly as far as the leader.</summary>
+    /// <summary>Whether a machine's member has answered, and is at most MaxEntriesBehind behind the leader.</summary>
     public bool HasCaughtUp(Machine machine) =>
-        Answers.GetValueOrDefault(machine.Name) is { Leader: not 0 } own
-        && own.Id == Find(machine)?.Id
-        && Answers.Values.Any(other => other.IsLeader && other.Applied <= own.Applied + MaxEntriesBehind);
+        Answers.GetValueOrDefault(machine.Name) is { Leader: not 0 } status
+        && status.Id == Find(machine)?.Id
+        && Answers.Values.Any(other => other.IsLeader && other.Applied <= status.Applied + MaxEntriesBehind);
 
     /// <summary>Returns the first of these machines that can lead at once.</summary>
     public Machine? FindSuccessor(IEnumerable<Machine> candidates) => candidates.FirstOrDefault(machine => Votes(machine) && HasCaughtUp(machine));

@@ -80,7 +80,7 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
         return DeploymentFile.Change(layout, cluster, entry => entry with { Member = nextMember });
     }
 
-    /// <summary>Copies a store into a new one, if it exists. Each location is the path of a SQLite database, or is in etcd.</summary>
+    /// <summary>Copies a store into a new one, if the source exists. Each is a SQLite file, or is in etcd.</summary>
     internal static async Task CopyAsync(string from, string to, CancellationToken cancel)
     {
         try

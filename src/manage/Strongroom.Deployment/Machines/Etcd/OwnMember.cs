@@ -24,12 +24,12 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         return RunAloneAsync(program, MemberProgram.ClientAddress(member.Address), use, cancel);
     }
 
-    /// <param name="address">HOST:PORT at which the program serves.</param>
+    /// <summary>Runs an etcd at <paramref name="address"/> (HOST:PORT) until <paramref name="use"/> ends.</summary>
     public async Task RunAloneAsync(ChildProgram program, string address, Func<Task> use, CancellationToken cancel)
     {
         using var stop = new CancellationTokenSource();
         var process = new SupervisedProcess(EtcdUser.ApplyToTemporary(layout, program), time, NullLogger.Instance);
-        var running = process.RunAsync(stop.Token);
+        var processTask = process.RunAsync(stop.Token);
         try
         {
             using var etcd = MemberView.Connect(list.Files);
@@ -39,7 +39,7 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         finally
         {
             await stop.CancelAsync();
-            await running;
+            await processTask;
         }
     }
 
@@ -80,7 +80,7 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         var program = MemberProgram.Of(list.Files, list.Member, isNew: false);
         await new LeftProcesses(layout, time).StopAsync(program).WaitAsync(cancel);
 
-        // The certificates count as loaded already, because the next start reads them, whenever that is.
+        // The supervisor starts the member again. Any later start reads the certificates, so they count as loaded now.
         list.Files.NoteLoaded(trusted);
         await AwaitLeaderAsync(etcd, list.EtcdAddress, list.Files.Log, isHopeless: () => false, cancel);
     }
@@ -89,12 +89,15 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
 
     private async Task AwaitLeaderAsync(IEtcdAdministrator etcd, string address, string log, Func<bool> isHopeless, CancellationToken cancel)
     {
-        for (var poll = new PollTimer(StartWithin, time); await etcd.FindStatusAsync(address, cancel) is not { Leader: not 0 }; await poll.PauseAsync(cancel))
+        var poll = new PollTimer(StartWithin, time);
+        while (await etcd.FindStatusAsync(address, cancel) is not { Leader: not 0 })
         {
             if (poll.IsOver || isHopeless())
             {
                 throw new RefusalException($"This machine's member of etcd does not start. The end of {log}:\n{string.Join('\n', LogTail.Read(log, 3))}");
             }
+
+            await poll.PauseAsync(cancel);
         }
     }
 }

@@ -11,7 +11,7 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
 {
     private const string Page = "docs/operate/old-disks.md";
 
-    /// <returns>Null if there is no fork, or if the state of an HSM says all that is known.</returns>
+    /// <summary>Describes the fork and its remedy. Null if there is none, or an HSM's state explains it.</summary>
     public ForkStatus? Find()
     {
         if (Array.Find(machines, machine => machine.IsAccepting) is { } deciding)
@@ -80,6 +80,7 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
 
     private static string OrNothing(string counts) => counts is "" ? "nothing" : counts;
 
+    // Advises on a fork in which the machine `holder` has commits that the cluster's store lacks.
     private ForkStatus ForHolder(string holder, ForkReport report)
     {
         var text = $"the store of {cluster} is forked: the machine {holder} has commits that the cluster's store lacks";

@@ -52,6 +52,7 @@ internal sealed record ForkFacts(WitnessedHead[] OfHsms, WitnessedHead[] OfKms)
     private static HeadPosition OwnPosition(WitnessedHead[] heads) =>
         heads.Where(witnessed => witnessed.IsOwn).Select(witnessed => witnessed.Head.Position).DefaultIfEmpty().Max();
 
+    // Returns the id of the newest backup among the heads that is later than `after`, or null.
     private static string? FindBackup(WitnessedHead[] heads, HeadPosition after) =>
         heads.Where(witnessed => witnessed.IsOfBackup && witnessed.Head.Position > after).MaxBy(witnessed => witnessed.Head.Position)?.Witness;
 

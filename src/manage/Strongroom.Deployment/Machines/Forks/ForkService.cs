@@ -114,7 +114,8 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         await _repair.StepAsync(cancel);
     }
 
-    // During a fork, each round reads both sides completely. So a long round is followed by a longer pause.
+    // During a fork, each round reads both sides completely. So each round is followed by a pause that is four times as
+    // long, up to MaxPause.
     private async Task KeepSidesAsync(CancellationToken cancel)
     {
         if (_pause is { IsOver: false })
@@ -129,7 +130,8 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         }
         finally
         {
-            _pause = new PollTimer(TimeSpan.FromTicks(Math.Min(4 * Time.GetElapsedTime(began).Ticks, MaxPause.Ticks)));
+            var pauseTicks = Math.Min(4 * Time.GetElapsedTime(began).Ticks, MaxPause.Ticks);
+            _pause = new PollTimer(TimeSpan.FromTicks(pauseTicks));
         }
     }
 
@@ -160,6 +162,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         }
     }
 
+    // Backs up both sides. A failure is also written to the fork's report, which the other machines show.
     private async Task KeepBothAsync(MachineList list, ForkFacts facts, CancellationToken cancel)
     {
         try

@@ -52,7 +52,8 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         }
     }
 
-    /// <summary>Closes a decided fork. Backs up this machine's side if admins gave it up, maybe while off.</summary>
+    /// <summary>Closes a decided fork. If admins have given up this machine's side, backs that side up first.</summary>
+    /// <remarks>They may have decided while this machine was off, so the side may not be exported yet.</remarks>
     /// <returns>The name of the backup that this has written; null if there is none.</returns>
     public async Task<string?> EndAsync(ForkFacts facts, CancellationToken cancel)
     {
@@ -99,6 +100,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         return StorePair.InEtcd(layout, list.Cluster, others is [] ? list.LocationWith([]) : access.StoreOf(list.Cluster.Id));
     }
 
+    // Exports the side that admins have given up. Returns false if no database has it, or there is no other machine.
     private async Task<bool> ExportAbandonedAsync(HeadId[] lost, CancellationToken cancel)
     {
         try

@@ -22,7 +22,7 @@ internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider
         ?? SystemPrograms.Find("etcdctl")
         ?? throw new RefusalException("The recovery needs etcdutl or etcdctl.", "As root: apt-get install etcd-client");
 
-    /// <param name="folder">Its content is replaced.</param>
+    /// <summary>Exports the database into <paramref name="folder"/>, whose earlier content is deleted.</summary>
     public async Task<StorePair> RunAsync(string database, string folder, CancellationToken cancel)
     {
         using var heldLock = await Task.Run(() => ExportFolders.Lock(list.Files), cancel);
@@ -48,7 +48,7 @@ internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider
         }
     }
 
-    // The machine's certificate is valid only for its own address.
+    // Finds two free ports at the machine's own address, because its certificate is valid only there.
     private (IPEndPoint Clients, IPEndPoint Peers) ChoosePorts()
     {
         using TcpListener clients = new(IPAddress.Parse(list.Member.Address), 0);

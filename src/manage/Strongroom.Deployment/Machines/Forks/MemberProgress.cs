@@ -63,10 +63,12 @@ internal sealed class MemberProgress(TimeProvider time)
 
     private bool HasLasted(long? since, TimeSpan period) => since is { } start && time.GetElapsedTime(start) >= period;
 
+    // Whether a follower of this leader has other data than the leader. If no read succeeds, every follower counts.
     private static bool IsOutOfStep(MemberStatus member, MemberStatus leader, bool canRead) =>
         !member.IsLeader && member.Leader == leader.Id && (!canRead || (member.Applied, member.Revision) != (leader.Applied, leader.Revision));
 
-    // Applying entries is progress, unless the same entries give another revision than at the leader.
+    // Returns since when a member has made no progress. Applying entries is progress, unless the same entries give
+    // another revision than at the leader.
     private long FindStallStart(string name, MemberStatus member, MemberStatus leader)
     {
         var hasOtherData = member.Applied == leader.Applied && member.Revision != leader.Revision;
@@ -74,5 +76,5 @@ internal sealed class MemberProgress(TimeProvider time)
         return isStillStalled ? last.Since : time.GetTimestamp();
     }
 
-    private bool IsStuck(string name, TimeSpan period) => _behind.TryGetValue(name, out var last) && time.GetElapsedTime(last.Since) >= period;
+    private bool IsStuck(string name, TimeSpan period) => _behind.TryGetValue(name, out var last) && HasLasted(last.Since, period);
 }

@@ -37,6 +37,7 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
 
     public ManagedMember Member => list.Member;
 
+    /// <summary>Suspends the member if it is unfit or damaged, or continues the repair of a suspended one.</summary>
     public async Task StepAsync(CancellationToken cancel)
     {
         var machines = list.Known;
@@ -99,21 +100,26 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
         return damaged.Length == 1 && damaged[0].Member == ownId ? ownId : null;
     }
 
+    // Sets the suspended member's data aside once that loses nothing. If that takes too long, starts the member again.
     private async Task ContinueRepairAsync(MemberView view, ulong? damagedId, CancellationToken cancel)
     {
         await _supervisor.DropAsync([MemberProgram.Name], cancel);
-        if (damagedId is { } id)
+        if (damagedId is { } memberId)
         {
             log.MachineStep("the damaged member of etcd has stopped, so the others may serve again");
-            await _etcd.EndAlarmAsync(view.RequireVoter(), id, isOfQuota: false, cancel);
+            await _etcd.EndAlarmAsync(view.RequireVoter(), memberId, isOfQuota: false, cancel);
             _lastDoubt = time.GetTimestamp();
         }
 
         if (await ContainsAnchorsAsync(CheckedAfter, cancel))
         {
-            log.MachineStep($"the majority's store contains this machine's anchors, so the member's old data is now in {list.Data.SetAside(time.GetUtcNow())}");
+            var oldData = list.Data.SetAside(time.GetUtcNow());
+            log.MachineStep($"the majority's store contains this machine's anchors, so the member's old data is now in {oldData}");
+            return;
         }
-        else if ((time.GetElapsedTime(_lastMajority) > ResumeAfter || time.GetElapsedTime(_lastDoubt) > RetryAfter) && ForkReport.FindOpen(list) is null)
+
+        var isLate = time.GetElapsedTime(_lastMajority) > ResumeAfter || time.GetElapsedTime(_lastDoubt) > RetryAfter;
+        if (isLate && ForkReport.FindOpen(list) is null)
         {
             log.MachineStep("this machine's member of etcd can't be repaired now, so it starts again with its data");
             _lastDoubt = time.GetTimestamp();

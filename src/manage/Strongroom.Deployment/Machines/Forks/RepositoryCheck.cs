@@ -78,15 +78,17 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
     public async Task<string[]> ListKmsHeadsAsync(CancellationToken cancel) =>
         _proofs is not [] && await CompareAsync(cancel) is { } reply ? reply.KmsHeads.Split('\n') : [];
 
-    // An old disk accepts the signatures of only those HSMs that it knows. The newest backup of each HSM has that HSM's latest epoch.
+    // Returns the signature of each HSM's newest backup, which has that HSM's latest epoch. Every HSM is needed,
+    // because an old disk accepts only the signatures of HSMs that it knows.
     private static IEnumerable<WireBackupProof> SignaturesOf(ListedBackup[] newestFirst) =>
         from backup in newestFirst.Where(backup => IsProof(backup.Entry!.Position!.Signature)).DistinctBy(backup => backup.Entry!.Hsm)
         select new WireBackupProof(backup.Id, Convert.FromBase64String(backup.Entry!.Position!.Signature!));
 
-    // The newest backup of each epoch comes first, because an old disk can decrypt only the proofs of its own epoch.
+    // Returns the backups' proofs: first the newest of each epoch, then the second newest of each, and so on. An old
+    // disk can decrypt only the proofs of its own epoch, so the caller's limit must not cut off a whole epoch.
     private static IEnumerable<WireBackupProof> ProofsOf(ListedBackup[] newestFirst) =>
-        from epoch in newestFirst.GroupBy(backup => backup.Entry!.Position!.Epoch)
-        from ranked in epoch.Index()
+        from backupsOfEpoch in newestFirst.GroupBy(backup => backup.Entry!.Position!.Epoch)
+        from ranked in backupsOfEpoch.Index()
         let proof = ranked.Item.Entry!.Position!.Proof
         where IsProof(proof)
         orderby ranked.Index
@@ -94,14 +96,15 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
 
     private static bool IsProof(string? base64) => Base64.IsValid(base64, out var length) && length is > 0 and <= MaxProofBytes;
 
-    private async Task ListAsync(Func<RegionRecord> repository, CancellationToken cancel)
+    // Lists the cluster's backups, and collects their proofs. After a failure, writes a warning and plans a retry.
+    private async Task ListAsync(Func<RegionRecord> readRepository, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(ListWithin);
         string? cause;
         try
         {
-            var all = await ListedBackup.ListAsync(repository(), deadline.Token);
+            var all = await ListedBackup.ListAsync(readRepository(), deadline.Token);
             _listed = Array.FindAll(all, backup => backup is { Fault: null, Entry: { Position: not null } entry } && entry.Content == hsm.Cluster);
             var signatures = SignaturesOf(_listed).Take(MaxSignatures);
             _proofs = [.. signatures.Concat(ProofsOf(_listed)).Take(MaxProofs)];
@@ -118,7 +121,8 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         _files.WriteBackupWarning(cause is null ? "" : $"the store of {hsm.Cluster} is not compared with the newest backup yet: {cause.TrimEnd('.')}");
     }
 
-    // The backups were listed before the HSM reported this position, so no backup of this history can be ahead of it.
+    // Warns if a backup claims a later position than the HSM's store. The backups were listed before the HSM reported
+    // this position, so no backup of the same history can be ahead of it.
     private void WarnOfUnproven(HeadPosition store)
     {
         var newer = _listed?.FirstOrDefault(backup => new HeadPosition(backup.Entry!.Position!.Epoch, backup.Entry.Position.Sequence) > store);

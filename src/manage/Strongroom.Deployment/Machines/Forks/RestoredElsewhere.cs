@@ -18,21 +18,24 @@ public static class RestoredElsewhere
 
     public static IEnumerable<Finding> Find(Layout layout) =>
         from hsm in DeploymentFile.Read(layout).Hsms.DistinctBy(hsm => hsm.Cluster)
-        let note = new HsmClusterFiles(layout, hsm.Id).ReadStrangers() // a backup's id, then the unknown HSMs
-        where note is [_, _, ..] && !note[1..].Intersect(ListKnownHsms(layout, hsm)).Any()
+        let strangers = new HsmClusterFiles(layout, hsm.Id).ReadStrangers() // a backup's id, then the unknown HSMs
+        where strangers.Length >= 2
+        let backup = strangers[0]
+        let unknownHsms = strangers[1..]
+        where !unknownHsms.Intersect(ListKnownHsms(layout, hsm)).Any()
         select new Finding(
             FindingKind.RestoredElsewhere,
             hsm.Cluster,
-            $"{hsm.Cluster} may have been restored elsewhere: the repository has {note[0]} of a later epoch, by {note[1]}, which this machine does not know"
+            $"{hsm.Cluster} may have been restored elsewhere: the repository has {backup} of a later epoch, by {unknownHsms[0]}, which this machine does not know"
         );
 
     /// <summary>Like <see cref="Find"/>, but waits briefly until the servers have listed the repository after a start,
     /// and warns if they have not. Call this before asking for shares.</summary>
     public static async Task<Finding[]> AwaitAsync(Layout layout, IEnumerable<HsmId> sealedHsms, IProgress<ProgressReport> progress, CancellationToken cancel)
     {
-        HsmClusterFiles[] hsms = new RegionFiles(layout).Stored is []
-            ? []
-            : [.. sealedHsms.Where(layout.HasJoined).Select(hsm => new HsmClusterFiles(layout, hsm))];
+        var hasRepository = new RegionFiles(layout).Stored is not [];
+        var joinedHsms = hasRepository ? sealedHsms.Where(layout.HasJoined) : [];
+        var hsms = joinedHsms.Select(hsm => new HsmClusterFiles(layout, hsm)).ToArray();
         await new PollTimer(ListedWithin).WaitUntilAsync(() => hsms.All(files => files.AreStrangersCurrent), cancel);
 
         if (!hsms.All(files => files.HasReadRepository))
@@ -49,15 +52,15 @@ public static class RestoredElsewhere
     /// <summary>Returns a backup of the newest epoch, and the HSMs that have made that epoch's backups. Empty unless all of them are new to this machine.</summary>
     /// <param name="backups">The cluster's backups, each with its id, its HSM and its epoch.</param>
     /// <param name="reached">See <see cref="HsmClusterFiles.ReadReachedEpoch"/>.</param>
-    internal static string[] FindStrangers((string Id, string Hsm, ulong Epoch)[] backups, string[] known, ulong? reached)
+    internal static string[] FindStrangers((string Id, string Hsm, ulong Epoch)[] backups, string[] knownHsms, ulong? reached)
     {
-        var epoch = backups.Select(backup => backup.Epoch).DefaultIfEmpty().Max();
-        var newest = Array.FindAll(backups, backup => backup.Epoch == epoch);
+        var newestEpoch = backups.Select(backup => backup.Epoch).DefaultIfEmpty().Max();
+        var newest = Array.FindAll(backups, backup => backup.Epoch == newestEpoch);
 
         // A freshly restored HSM also knows none of the newest backups' HSMs. Unlike that HSM, a replaced one has a
         // lower epoch, or knows the HSM of some older backup.
-        var wasEarlier = epoch > reached || backups.Any(backup => known.Contains(backup.Hsm));
-        var isOutranked = wasEarlier && !newest.Any(backup => known.Contains(backup.Hsm));
+        var wasEarlier = newestEpoch > reached || backups.Any(backup => knownHsms.Contains(backup.Hsm));
+        var isOutranked = wasEarlier && !newest.Any(backup => knownHsms.Contains(backup.Hsm));
         return isOutranked ? [newest[0].Id, .. newest.Select(backup => backup.Hsm).Distinct()] : [];
     }
 

@@ -17,23 +17,25 @@ internal sealed class SideBackup(Layout layout, DeployedCluster cluster)
         var fingerprint = await SideComparison.FingerprintAsync(side, cancel);
         var backup = string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}{BackupFile.ForkInfix}{name}-{fingerprint:x8}.backup");
         var files = new SideBackupFiles(layout);
-        if (!files.Has(backup))
+        if (files.Has(backup))
         {
-            var file = files.PathOf(backup);
-            var clusters = new ClusterControl(layout);
-            var hsm = clusters.Hsms(cluster)[0];
-            new RootKeyCopies(layout).Keep([hsm]);
-            files.CreateFolder();
-            await using var control = new ControlClient(clusters.ControlSocket(hsm));
-            var kms = (await side.ReadHeadsAsync(cancel)).Kms.IsOfCommit ? side.Kms : "";
-            await new KmsInBackups(layout).WriteAsync(
-                cluster,
-                withKms: kms != "",
-                file,
-                parts => control.BackupCopyAsync(new(file, side.Cluster, kms, parts?.Files ?? []), cancel),
-                cancel
-            );
+            return backup;
         }
+
+        var file = files.PathOf(backup);
+        var clusters = new ClusterControl(layout);
+        var hsm = clusters.Hsms(cluster)[0];
+        new RootKeyCopies(layout).Keep([hsm]);
+        files.CreateFolder();
+        await using var control = new ControlClient(clusters.ControlSocket(hsm));
+        var kmsLocation = (await side.ReadHeadsAsync(cancel)).Kms.IsOfCommit ? side.Kms : "";
+        await new KmsInBackups(layout).WriteAsync(
+            cluster,
+            withKms: kmsLocation != "",
+            file,
+            parts => control.BackupCopyAsync(new(file, side.Cluster, kmsLocation, parts?.Files ?? []), cancel),
+            cancel
+        );
 
         return backup;
     }

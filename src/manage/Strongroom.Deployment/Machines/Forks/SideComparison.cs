@@ -66,6 +66,7 @@ internal sealed class SideComparison
         return string.Join(", ", counts.Select(kind => $"{kind.Value} {(kind.Value == 1 ? kind.Key.One : kind.Key.Many)}"));
     }
 
+    // Returns a record's name for people: an HSM key's reference in hex, or else the path without its folder.
     private static string NameOf(string path, string prefix) =>
         prefix switch
         {

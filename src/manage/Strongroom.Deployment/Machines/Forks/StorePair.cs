@@ -43,7 +43,11 @@ internal sealed record StorePair(string Cluster, string Kms)
     {
         Dictionary<string, (ulong, ulong)> records = [];
         await using var store = await OpenAsync(location, cancel);
-        await (store is null ? Task.CompletedTask : StoreCopy.ReadAsync(store, AddAsync, cancel));
+        if (store is not null)
+        {
+            await StoreCopy.ReadAsync(store, AddAsync, cancel);
+        }
+
         return records;
 
         Task AddAsync(IReadOnlyList<StoredRecord> page)
@@ -57,6 +61,7 @@ internal sealed record StorePair(string Cluster, string Kms)
         }
     }
 
+    // Whether the other store has a record that is not newer than this store's head, but is missing or different here.
     private static async Task<bool> DiffersAsync(string location, string other, CancellationToken cancel)
     {
         var own = await ListAsync(location, cancel);

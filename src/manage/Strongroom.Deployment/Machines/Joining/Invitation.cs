@@ -29,7 +29,9 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
         {
             if (Array.Find(list.Read(), list.IsOwn) is { } own && await MachinePort.FindStateAsync(own, cancel) is not null)
             {
-                var keyOptions = DescribeExternalKey();
+                // The new machine gets the same kind of root of trust, but needs its own access to a key.
+                var usesExternalKey = RootsOfTrust.IsExternal(new ClusterControl(layout).RootOfTrust(list.Cluster));
+                var keyOptions = usesExternalKey ? " --external-key KEY --external-key-env FILE" : "";
                 var token = JoinToken.Create(_cluster, list.Files, time.GetUtcNow() + validFor);
                 return $"strongroom join {own.Address} --zone ZONE{keyOptions} --token {token.Text}";
             }
@@ -75,6 +77,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
 
     internal static RefusalException Expired() => new("The token has expired.", "Get a new one with `strongroom machine invite`.");
 
+    /// <summary>Checks a new machine's token, version, clock, address and ports, and returns its settings.</summary>
     /// <param name="caller">The address from which the question came.</param>
     internal async Task<JoinOffer> OfferAsync(JoinQuestion question, IPAddress caller, CancellationToken cancel)
     {
@@ -113,7 +116,8 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
 
         var machines = list.Read();
         RequireRoom(machines, question.Name, question.Address);
-        if (await MachinePort.FindClosedAsync(question.Address, question.Listens.Intersect(MachinePort.AllPorts), cancel) is [_, ..] closed)
+        var portsToTest = question.Listens.Intersect(MachinePort.AllPorts);
+        if (await MachinePort.FindClosedAsync(question.Address, portsToTest, cancel) is [_, ..] closed)
         {
             throw new RefusalException(
                 $"{inviter} can't reach this machine on port {string.Join(", ", closed)}.",
@@ -134,10 +138,6 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
 
     private static bool IsSameHost(IPAddress stated, IPAddress caller) =>
         stated.Equals(caller) || (IPAddress.IsLoopback(stated) && IPAddress.IsLoopback(caller));
-
-    // The new machine gets the same kind of root of trust, but needs its own access to a key.
-    private string DescribeExternalKey() =>
-        RootsOfTrust.IsExternal(new ClusterControl(layout).RootOfTrust(list.Cluster)) ? " --external-key KEY --external-key-env FILE" : "";
 
     // Until the recovery ends, the lost machines' KMS servers are still enrolled.
     private void RequireNoRecovery()

@@ -12,14 +12,15 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
     // The cluster undoes a join after three minutes, and it can be repeated then.
     private static readonly TimeSpan MaxStandstill = TimeSpan.FromMinutes(2);
 
+    /// <summary>Repeats the request until it is admitted. If the join stalls, this undoes it and throws.</summary>
     /// <param name="waits">Whether to wait for the admins. Otherwise this fails until they have approved.</param>
     public async Task<JoinAnswer> RunAsync(JoinRequest request, bool waits, CancellationToken cancel)
     {
-        var standstill = new PollTimer(MaxStandstill, time);
+        var stallTimer = new PollTimer(MaxStandstill, time);
         var lastWaitsFor = ""; // Empty before the first answer.
         var waitsForMember = false;
         var poll = new PollTimer(TimeSpan.MaxValue, time) { Interval = TimeSpan.FromSeconds(0.5) };
-        while (!standstill.IsOver)
+        while (!stallTimer.IsOver)
         {
             var answer = await StepAsync(request, cancel);
             if (answer.Admission is not null)
@@ -33,17 +34,17 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
             }
 
             waitsForMember = answer.Machines is not null;
-            var isNew = answer.WaitsFor != lastWaitsFor;
-            if (isNew)
+            var isNewWait = answer.WaitsFor != lastWaitsFor;
+            if (isNewWait)
             {
                 Show(answer, isFirst: lastWaitsFor is "");
                 lastWaitsFor = answer.WaitsFor;
             }
 
             // Admins may take any time. Each new wait for the member also restarts the limit.
-            if (answer.NeedsAdmins || (isNew && waitsForMember))
+            if (answer.NeedsAdmins || (isNewWait && waitsForMember))
             {
-                standstill = new(MaxStandstill + answer.CopyTime, time);
+                stallTimer = new(MaxStandstill + answer.CopyTime, time);
             }
 
             request = request with { IsOpen = request.IsOpen || answer.NeedsAdmins };
@@ -65,6 +66,8 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
         progress.Line(answer.NeedsAdmins ? $"The {answer.WaitsFor}.{advice}" : $"Waiting: {answer.WaitsFor.TrimEnd('.')}.");
     }
 
+    // Sends the request once, and starts this machine's member of etcd when the answer lists the machines.
+    // A failure that may pass is returned as a reason to wait.
     private async Task<JoinAnswer> StepAsync(JoinRequest request, CancellationToken cancel)
     {
         try
@@ -88,10 +91,10 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
         catch (Exception transient) when (transient is RefusalException { Problem: not Problem.Rejected } or StoreAwayException)
         {
             // etcd takes one learner at a time, and only when all members have been connected for some seconds.
-            var isUsual =
+            var isEtcdNotReady =
                 transient.Message.Contains("too many learner", StringComparison.Ordinal)
                 || transient.Message.Contains("unhealthy cluster", StringComparison.Ordinal);
-            return new(isUsual ? "etcd is not ready for another member" : transient.Message);
+            return new(isEtcdNotReady ? "etcd is not ready for another member" : transient.Message);
         }
     }
 

@@ -20,15 +20,16 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
     private readonly ClusterControl _clusters = new(layout);
     private readonly PendingRequests _requests = new(layout, list.Cluster);
 
+    /// <summary>Advances the join. Returns the admission, or what the new machine must wait for.</summary>
     public async Task<JoinAnswer> ContinueAsync(JoinRequest request, CancellationToken cancel)
     {
         var isTokenCurrent = new Invitation(layout, list, time).Check(request.Token);
-        var wanted = Check(request);
+        var joining = Check(request);
         var machines = list.Read();
-        var listed = Array.Find(machines, machine => machine.Certificate == wanted.Certificate);
+        var listed = Array.Find(machines, machine => machine.Certificate == joining.Certificate);
         if (listed is null)
         {
-            Invitation.RequireRoom(machines, wanted.Name, wanted.Address);
+            Invitation.RequireRoom(machines, joining.Name, joining.Address);
         }
 
         var openRequest = await _requests.FindAsync(request.Acts, cancel);
@@ -44,9 +45,9 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
 
         var question = IdentityQuestion.Of(request.Hsm.IdentityRequest, IdentityCaId.OfCluster(layout, list.Cluster.Cluster));
         var pending = openRequest ?? await _requests.OpenAsync(request.Acts, question, QuorumService.Cluster, cancel);
-        if (WasRemoved(wanted, listed, pending.Used, list.ReadFormer))
+        if (WasRemoved(joining, listed, pending.Used, list.ReadFormer))
         {
-            throw new RefusalException($"{wanted.Name} was removed from the cluster.", MachineList.HowToBeginAgain);
+            throw new RefusalException($"{joining.Name} was removed from the cluster.", MachineList.HowToBeginAgain);
         }
 
         if (PendingRequests.WaitOf(pending) is { } waitForAdmins)
@@ -60,12 +61,12 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
             if (!approved.HaveRootsOf(await _clusters.FindCertificatesAsync(list.Cluster, cancel)))
             {
                 throw new RefusalException(
-                    $"Request {pending.Number} was approved with the identity CAs of another cluster, so {wanted.Name} has not joined.",
+                    $"Request {pending.Number} was approved with the identity CAs of another cluster, so {joining.Name} has not joined.",
                     MachineList.HowToBeginAgain
                 );
             }
 
-            var obstacle = await AddAsync(wanted, machines, cancel);
+            var obstacle = await AddAsync(joining, machines, cancel);
             if (obstacle is not null)
             {
                 return new(obstacle);
@@ -84,7 +85,7 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
 
             using var etcd = MemberView.Connect(list.Files);
             var view = await MemberView.ReadAsync(etcd, machines, cancel);
-            if (!view.HasCaughtUp(wanted))
+            if (!view.HasCaughtUp(joining))
             {
                 return new("this machine's member of etcd copies the store") { Machines = machines, CopyTime = view.CopyTime };
             }
@@ -105,14 +106,17 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
         return new(WaitsFor: "");
     }
 
+    /// <summary>Whether a machine is leaving, or is not listed although it has joined before.</summary>
+    /// <param name="known">Its record in the present list; null if there is none.</param>
     internal static bool WasRemoved(Machine wanted, Machine? known, bool isRequestUsed, Func<Machine[]> readFormer) =>
-        known?.Stage == MachineStage.Leaving || (known is null && (isRequestUsed || readFormer().Any(former => former.Certificate == wanted.Certificate)));
+        known is null ? isRequestUsed || readFormer().Any(former => former.Certificate == wanted.Certificate) : known.Stage == MachineStage.Leaving;
 
-    private static async Task<Machine?> FindUnfitAsync(Machine[] machines, Func<Machine, MachineState?, bool> fits, CancellationToken cancel)
+    // Asks all members for their state, and returns the first that fails the test. Null if all pass.
+    private static async Task<Machine?> FindUnfitAsync(Machine[] machines, Func<Machine, MachineState?, bool> passes, CancellationToken cancel)
     {
         var members = Array.FindAll(machines, machine => machine.Stage == MachineStage.Member);
         var states = await Task.WhenAll(members.Select(machine => MachinePort.FindStateAsync(machine, cancel)));
-        return members.Where((machine, at) => !fits(machine, states[at])).FirstOrDefault();
+        return members.Where((machine, index) => !passes(machine, states[index])).FirstOrDefault();
     }
 
     // The record is built from checked parts only. A text with a second certificate would make the machines trust one that admins have not seen.

@@ -77,20 +77,10 @@ public sealed class MachineJoin(
             KeptOptions = [.. KeptOption.Of(HasIdentity, "--machine", "--address"), .. KeptOption.OfNewHsm(() => HasIdentity() && Hsms is not [])],
 
             // `status` and the log print these options, so the token is left out.
-            OptionsToContinue =
-            [
-                $"{inviter}",
-                "--zone",
-                wanted.Zone,
-                "--machine",
-                name,
-                .. AddressOption,
-                .. RootOption,
-                .. wanted.Options,
-                "--token",
-                "TOKEN",
-            ],
+            OptionsToContinue = [$"{inviter}", .. PlaceOptions, .. RootOption, .. wanted.Options, "--token", "TOKEN"],
         };
+
+    private string[] PlaceOptions => ["--zone", wanted.Zone, "--machine", name, .. AddressOption];
 
     private string[] AddressOption => wanted.Address is { } address ? ["--address", $"{address}"] : [];
 
@@ -114,14 +104,14 @@ public sealed class MachineJoin(
     private async Task AskInviterAsync(CancellationToken cancel)
     {
         _invitation = await _checks.AskInviterAsync(cancel);
-        switch (await RoundTrip.DescribeAsync(_invitation.Offer.Machines, cancel))
+        var distance = await RoundTrip.DescribeAsync(_invitation.Offer.Machines, cancel);
+        if (distance is { IsTooFar: true })
         {
-            case (var text, IsTooFar: false):
-                progress.Done(text);
-                break;
-            case var (text, _):
-                progress.Warning($"The machines are far apart: {text}. {RoundTrip.WhenTooFar}");
-                break;
+            progress.Warning($"The machines are far apart: {distance.Value.Text}. {RoundTrip.WhenTooFar}");
+        }
+        else if (distance is not null)
+        {
+            progress.Done(distance.Value.Text);
         }
     }
 
@@ -146,7 +136,8 @@ public sealed class MachineJoin(
             options.AddRange(FipsFiles.OfMachine(layout)?.Options ?? []);
         }
 
-        if (offer.ShareSet is not null && root is not (RootsOfTrust.InFile or RootsOfTrust.Passphrase) && !options.Contains("--share-set"))
+        var usesShares = root is not (RootsOfTrust.InFile or RootsOfTrust.Passphrase);
+        if (offer.ShareSet is not null && usesShares && !options.Contains("--share-set"))
         {
             options.AddRange("--share-set", _files.WriteShareSet(offer.ShareSet));
         }
@@ -165,7 +156,8 @@ public sealed class MachineJoin(
         var (server, serverKey) = _files.ReadOffer().Endpoint is null ? (null, []) : new KmsFiles(layout).Prepare(hsm);
         var own = new Machine(name, hsm.Zone, member.Address, Machines.Files.ReadCertificate(), member.Store) { KmsServer = server };
         var request = new JoinRequest(token.Text, own, await _applicant.ApplyAsync(hsm, cancel), hsm.RootOfTrust, serverKey);
-        _files.Write(await new JoinDialogue(layout, new(inviter, token.Pin), progress, time).RunAsync(request, Waits, cancel));
+        var dialogue = new JoinDialogue(layout, new MachinePort(inviter, token.Pin), progress, time);
+        _files.Write(await dialogue.RunAsync(request, Waits, cancel));
     }
 
     private void CreateServers() => _applicant.CreateServers(Hsms[0], _files.ReadOffer().Endpoint!, Address);
@@ -174,7 +166,8 @@ public sealed class MachineJoin(
     {
         await new SupervisorControl(layout, time).StartAsync(cancel);
         var poll = new PollTimer(ServesWithin, time);
-        if (await poll.ReadUntilAsync(() => FindObstacleAsync(cancel), found => found is null, cancel) is { } obstacle)
+        var obstacle = await poll.ReadUntilAsync(() => FindObstacleAsync(cancel), cause => cause is null, cancel);
+        if (obstacle is not null)
         {
             throw new RefusalException($"{name} is admitted, but does not serve yet: {obstacle}.", OwnCommand.In(layout, "status"));
         }
@@ -182,6 +175,7 @@ public sealed class MachineJoin(
         new EndpointSetup(layout, time).Follow();
     }
 
+    // Returns why this machine does not serve yet, or null if it does.
     private async Task<string?> FindObstacleAsync(CancellationToken cancel)
     {
         var own = Array.Find((await MachinesReader.ReadAsync(Machines, cancel)).Machines, machine => machine.Name == name);

@@ -22,13 +22,13 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
         Machine.CheckName(name);
         Machine.CheckName(wanted.Zone);
         var clusters = DeploymentFile.Read(layout).Clusters;
-        if (clusters is [] && (new KmsFiles(layout).HasFolder || new EndpointFiles(layout).Exist))
-        {
-            throw new RefusalException($"{layout.Root} has the servers of an earlier cluster.", MachineList.HowToBeginAgain);
-        }
-
         if (clusters is [])
         {
+            if (new KmsFiles(layout).HasFolder || new EndpointFiles(layout).Exist)
+            {
+                throw new RefusalException($"{layout.Root} has the servers of an earlier cluster.", MachineList.HowToBeginAgain);
+            }
+
             return;
         }
 
@@ -105,14 +105,20 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
         return (offer, address);
     }
 
+    /// <summary>Refuses an etcd that is a minor version behind the inviter's, or skips a necessary one.</summary>
     internal static void RequireFittingEtcd(Version etcd, JoinOffer offer)
     {
-        if (Version.TryParse(offer.Etcd, out var inviterEtcd) && (etcd.Major, etcd.Minor).CompareTo((inviterEtcd.Major, inviterEtcd.Minor)) < 0)
+        if (!Version.TryParse(offer.Etcd, out var inviterEtcd))
+        {
+            return;
+        }
+
+        if (new Version(etcd.Major, etcd.Minor) < new Version(inviterEtcd.Major, inviterEtcd.Minor))
         {
             throw new RefusalException($"This machine has etcd {etcd}, which can't join etcd {inviterEtcd}.", $"Install etcd {inviterEtcd.ToString(2)}.");
         }
 
-        if (inviterEtcd is not null && EtcdVersion.FindSkipped(inviterEtcd, etcd) is { } skipped)
+        if (EtcdVersion.FindSkipped(inviterEtcd, etcd) is { } skipped)
         {
             throw new RefusalException(
                 $"This machine has etcd {etcd}, which can't join etcd {inviterEtcd}.",
@@ -128,6 +134,7 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
         return ((IPEndPoint)socket.LocalEndPoint!).Address;
     }
 
+    // Asks for the offer while this machine listens on its future ports, so that the inviter can test them.
     private async Task<JoinOffer> AskWhileListeningAsync(IPAddress address, CancellationToken cancel)
     {
         var listeners = Array.ConvertAll(MachinePort.AllPorts, port => new TcpListener(address, port));

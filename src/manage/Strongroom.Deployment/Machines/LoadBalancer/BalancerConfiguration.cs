@@ -13,7 +13,8 @@ public sealed class BalancerConfiguration(Layout layout, Machine[] machines)
 {
     private static readonly TimeSpan ListedWithin = TimeSpan.FromSeconds(30);
 
-    /// <summary>After a restore or a new KMS, the servers need a moment to record this machine. A configuration without it would serve nobody.</summary>
+    /// <summary>Reads the machines, after waiting until the list has this machine and its KMS server.</summary>
+    /// <remarks>That takes a moment after a restore or a new KMS. Without them, nobody would be served.</remarks>
     public static async Task<BalancerConfiguration> ReadAsync(Layout layout, CancellationToken cancel)
     {
         var list = MachineList.Require(layout);
@@ -87,12 +88,9 @@ public sealed class BalancerConfiguration(Layout layout, Machine[] machines)
     {
         return $"scrape_configs:\n{Job("strongroom", HsmAddress.MetricsPort)}{Job("strongroom-servers", EndpointRecord.MetricsPort)}";
 
-        string Job(string name, int port) =>
-            $"  - job_name: {name}\n    static_configs:\n"
-            + string.Concat(
-                machines.Select(machine =>
-                    $"      - {{ targets: [\"{new IPEndPoint(IPAddress.Parse(machine.Address), port)}\"], labels: {{ machine: \"{machine.Name}\" }} }}\n"
-                )
-            );
+        string Job(string name, int port) => $"  - job_name: {name}\n    static_configs:\n" + string.Concat(machines.Select(machine => Target(machine, port)));
+
+        static string Target(Machine machine, int port) =>
+            $"      - {{ targets: [\"{new IPEndPoint(IPAddress.Parse(machine.Address), port)}\"], labels: {{ machine: \"{machine.Name}\" }} }}\n";
     }
 }

@@ -36,7 +36,8 @@ public sealed class PrometheusTargets(Layout layout)
             + FormatScrapeJob("strongroom-servers", EndpointRecord.MetricsPort, [FindServersAddress(local[0])]);
     }
 
-    // The servers choose the address of their metrics in this order. Prometheus can't connect to "all addresses".
+    // Returns the address of the servers' metrics, in the order in which the servers choose it: the endpoint's, the XKS
+    // proxy's, the first HSM's. The HSM's address also replaces "all addresses", to which Prometheus can't connect.
     private IPAddress FindServersAddress(IPAddress firstHsm)
     {
         var listens = new EndpointFiles(layout).Read()?.Listens;

@@ -49,14 +49,14 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         // Otherwise it must move its HSM first, to open the request. The only machine must also move its member, to read its store.
         var member = new MemberMove(layout, _next, address, Time);
         var awaitAdmins = Ensure("wait for the admins", AwaitApprovalsAsync, id: "await-admins");
-        ProcedureStep[] alone =
+        ProcedureStep[] soleMachineSteps =
         [
             Change("move the member of etcd", member.MoveSoleAsync, id: "move-member"),
             .. MoveServices(),
             awaitAdmins.Unless(IsCommittedAsync).WithoutLock(),
             Change("store the new address", CommitAsync, id: "store-address"),
         ];
-        ProcedureStep[] withOthers =
+        ProcedureStep[] clusterSteps =
         [
             .. MoveServices("-first").Select(step => step.Unless(async stop => ServesAtOldAddress() || await IsCommittedAsync(stop))),
             // A repetition needs the HSM to read the approvals.
@@ -75,7 +75,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
                 .Unless(() => _next.Addresses?.To == address.ToString()),
             Ensure("wait for the admins at the old address", AwaitApprovalsAsync, id: "await-admins-first").Unless(HasLeftOldAddress).WithoutLock(),
             Ensure("check the address again", CheckAfterWaitAsync, id: "check-again"),
-            .. Others is [] ? alone : withOthers,
+            .. Others is [] ? soleMachineSteps : clusterSteps,
         ];
         ProcedureStep[] steps =
         [
@@ -119,7 +119,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
             Change("move the HSM", cancel => MoveHsmsAsync(FormerAddress, address, cancel), id: $"move-hsm{idEnding}"),
         ];
 
-    // Admins may have rejected an earlier address, after the endpoint and the HSM had moved there.
+    // Moves the endpoint and the HSMs back from the target of an earlier run. Admins may have rejected that address.
     private async Task UndoEarlierAsync(CancellationToken cancel)
     {
         var (former, earlierTarget) = _next.Addresses!.Value;
@@ -240,14 +240,21 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
                 HsmSettings.WriteAddress(layout, hsm.Id, to);
             }
 
-            if (!onlyWrites && await new StatusReader(layout, Time).ReadHsmAsync(hsm.Hsm, cancel) is not { IsServing: true, NextAddress: null })
+            if (onlyWrites)
+            {
+                continue;
+            }
+
+            var status = await new StatusReader(layout, Time).ReadHsmAsync(hsm.Hsm, cancel);
+            if (!status.IsServing || status.NextAddress is not null)
             {
                 await RestartAsync(hsm, cancel);
             }
         }
     }
 
-    // An HSM is sealed if the machine has rebooted since an earlier run. If that run restarted it, it unseals itself.
+    // Restarts each HSM that is sealed or down, which lets a person unseal it. An HSM is sealed if the machine has
+    // rebooted since an earlier run. If that run only restarted it, it unseals itself.
     private async Task UnsealAsync(CancellationToken cancel)
     {
         foreach (var hsm in new ClusterControl(layout).Hsms(List.Cluster))
@@ -265,7 +272,9 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
 
     private async Task AwaitApprovalsAsync(CancellationToken cancel)
     {
-        if (ClusterRecords.HasQuorum(new ClusterRecords(layout, List.Cluster.Cluster).Change(records => records)))
+        // The empty change only reads the records. Without a quorum, the move needs no approval.
+        var records = new ClusterRecords(layout, List.Cluster.Cluster).Change(unchanged => unchanged);
+        if (ClusterRecords.HasQuorum(records))
         {
             var isUnknownToAdmins = Others is [] && HasLeftOldAddress();
             var requests = new PendingRequests(layout, List.Cluster) { NewAddress = isUnknownToAdmins ? address : null };

@@ -56,13 +56,16 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
 
         using var etcd = MemberView.Connect(List.Files);
         var own = List.Known.Single(List.IsOwn);
-        await RepeatAsync(
-            async () => await etcd.MoveAsync(own.EtcdAddress, (await etcd.ListAsync(own.EtcdAddress, cancel)).Single().Id, own.PeerUrl, cancel),
-            cancel
-        );
+        await RepeatAsync(ChangePeerUrlAsync, cancel);
         foreach (var hsm in new ClusterControl(layout).Hsms(List.Cluster))
         {
             new HsmClusterFiles(layout, hsm.Id).ForgetEtcdMembers();
+        }
+
+        async Task ChangePeerUrlAsync()
+        {
+            var members = await etcd.ListAsync(own.EtcdAddress, cancel);
+            await etcd.MoveAsync(own.EtcdAddress, members.Single().Id, own.PeerUrl, cancel);
         }
     }
 
@@ -75,9 +78,8 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
     private void Install()
     {
         next.Install();
-        List.Keep([
-            .. List.Known.Select(machine => List.IsOwn(machine) ? machine with { Address = address.ToString(), Certificate = next.Certificate } : machine),
-        ]);
+        Machine Move(Machine own) => own with { Address = address.ToString(), Certificate = next.Certificate };
+        List.Keep([.. List.Known.Select(machine => List.IsOwn(machine) ? Move(machine) : machine)]);
         List.ChangeMember(member => member with { Address = address.ToString() });
     }
 

@@ -51,6 +51,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
 
     private bool HasKms => _kms.Read()?.Cluster == Cluster.Cluster;
 
+    // The address of the cluster's first HSM that is not on loopback, or else of its first HSM.
     private IPAddress Address => _clusters.Hsms(Cluster).Select(hsm => IPAddress.Parse(hsm.Address)).OrderBy(IPAddress.IsLoopback).First();
 
     public async Task RunAsync(CancellationToken cancel)
@@ -102,7 +103,8 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
     private async Task PauseAsync(CancellationToken cancel)
     {
         progress.Note("The HSMs and the servers stop now. They serve again when the records are copied, and the HSMs are unsealed.");
-        await _etcd.PauseAsync(Cluster, Cluster.Member ?? new(name, Address.ToString(), ResourceName.Draw()) { Transfer = Command }, cancel);
+        var member = Cluster.Member ?? new(name, Address.ToString(), ResourceName.Draw()) { Transfer = Command };
+        await _etcd.PauseAsync(Cluster, member, cancel);
     }
 
     private async Task CopyAsync(CancellationToken cancel)
@@ -133,7 +135,8 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
         var hasOwnCertificate = new EndpointCertificateFiles(files).AreOperatorsOwn;
         if (!endpoint.PlainHttp && !hasOwnCertificate && HsmAddress.TryBind(address, endpoint.Port) is null)
         {
-            progress.Done($"the endpoint has moved to {new EndpointSetup(layout, time).Move(address).Url}, so that a load balancer can reach it");
+            var moved = new EndpointSetup(layout, time).Move(address);
+            progress.Done($"the endpoint has moved to {moved.Url}, so that a load balancer can reach it");
             progress.Line($"Its users, keys and CA stay. Restart this machine's clients with {layout.EnvironmentFile}, and update the bundles.");
             return;
         }
@@ -148,7 +151,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
 
     private async Task StartAsync(CancellationToken cancel)
     {
-        MachineList.Require(layout);
+        MachineList.Require(layout); // Throws if the copy has not finished.
         foreach (var hsm in _clusters.Hsms(Cluster))
         {
             await new HsmProvisioner(layout, commands, progress, time).StartAsync(hsm, OwnCommand.In(layout, Command), cancel, unsealsFromPipe: true);

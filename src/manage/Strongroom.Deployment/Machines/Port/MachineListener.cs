@@ -18,7 +18,7 @@ public static class MachineListener
     public static Task RunAsync(Layout layout, string[] arguments, ILoggerFactory loggers, CancellationToken stop) =>
         RunAsync(new ControlPlaneClient(layout) { OtherSocket = layout.MachinesSocket }, arguments, loggers, stop);
 
-    /// <summary>The port listens when this returns its task.</summary>
+    /// <summary>Serves the port, and reports its load. The port listens before the task is returned.</summary>
     internal static async Task RunAsync(ControlPlaneClient control, string[] arguments, ILoggerFactory loggers, CancellationToken stop)
     {
         if (arguments is not [var address, var certificateFile, var keyFile])

@@ -63,7 +63,7 @@ public sealed class MachineServer(
 
     private static PortReply Reply<T>(T answer, JsonTypeInfo<T> type) => new(StatusCodes.Status200OK, JsonSerializer.SerializeToUtf8Bytes(answer, type));
 
-    // Anybody can ask, so only the ports of the cluster's own machines are tried.
+    // Returns the named machine's ports that this one can't reach. Anybody can ask, so only known machines are tried.
     private async Task<int[]> FindClosedPortsAsync(MachineList list, string? name, CancellationToken cancel)
     {
         var machine = Array.Find(list.Known, candidate => candidate.Name == name) ?? throw new RefusalException("There is no such machine.");
@@ -77,6 +77,7 @@ public sealed class MachineServer(
         return await MachinePort.FindClosedAsync(machine.Address, MachinePort.ListServed(layout).Except(workingPorts), cancel);
     }
 
+    // Serves the port until its listener ends or the member's etcd changes. Returns false if no member runs here.
     private async Task<bool> ServeAsync(CancellationToken stop)
     {
         if (MachineList.Find(layout) is not { Member.Peers: not null } list)
@@ -84,7 +85,7 @@ public sealed class MachineServer(
             return false;
         }
 
-        var place = new IPEndPoint(IPAddress.Parse(list.Member.Address), MachinePort.Port);
+        var endpoint = new IPEndPoint(IPAddress.Parse(list.Member.Address), MachinePort.Port);
         var freshFor = TimeSpan.FromSeconds(0.25);
         var state = new CachedCheck<MachineState?>(ReadStateAsync, freshFor, late: null, TimeProvider.System);
         var answers = new ControlAnswers();
@@ -95,8 +96,8 @@ public sealed class MachineServer(
             Limits = [use with { Name = "machines-connections" }];
             return true;
         });
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var listening = listen(place, list.Files, answers, ending.Token);
+        using var stopListening = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var listening = listen(endpoint, list.Files, answers, stopListening.Token);
         if (listening.IsFaulted)
         {
             await listening; // Throws, because the port could not be opened.
@@ -105,11 +106,11 @@ public sealed class MachineServer(
         bool IsCurrent() => !listening.IsCompleted && MachineList.Find(layout)?.Member.Store == list.Member.Store;
         try
         {
-            await LastingServer.WatchAsync($"other machines at https://{place}", IsCurrent, _log, state: null, stop);
+            await LastingServer.WatchAsync($"other machines at https://{endpoint}", IsCurrent, _log, state: null, stop);
         }
         finally
         {
-            await ending.CancelAsync();
+            await stopListening.CancelAsync();
             await listening;
         }
 
@@ -123,15 +124,14 @@ public sealed class MachineServer(
             var list = MachineList.Require(layout);
             MachineAdmission Admission() => new(layout, list, time);
             JoinRequest Request() => Read(call, JoinJson.Default.JoinRequest);
+            JoinQuestion Question() => Read(call, JoinJson.Default.JoinQuestion);
+            Task<JoinOffer> OfferAsync() => new Invitation(layout, list, time).OfferAsync(Question(), IPAddress.Parse(call.From), cancel);
             return call.Path switch
             {
                 "/state" => Reply(await CompleteStateAsync(list, state), MachineJson.Default.MachineState),
                 "/time" => Reply($"{DateTimeOffset.UtcNow:O}", MachineJson.Default.String),
                 "/closed-ports" => Reply(await FindClosedPortsAsync(list, call.MachineName, cancel), MachineJson.Default.Int32Array),
-                "/offer" => Reply(
-                    await new Invitation(layout, list, time).OfferAsync(Read(call, JoinJson.Default.JoinQuestion), IPAddress.Parse(call.From), cancel),
-                    JoinJson.Default.JoinOffer
-                ),
+                "/offer" => Reply(await OfferAsync(), JoinJson.Default.JoinOffer),
                 "/join" => Reply(await Admission().ContinueAsync(Request(), cancel), JoinJson.Default.JoinAnswer),
                 "/undo" => Reply(await Admission().UndoAsync(Request(), cancel), JoinJson.Default.JoinAnswer),
                 "/erase" => Reply(await EraseAsync(list, Read(call, MachineJson.Default.String), cancel), MachineJson.Default.ByteArray),
@@ -163,6 +163,7 @@ public sealed class MachineServer(
                 or ArgumentException
                 or HsmRefusedException { Rv: Pkcs11.Ckr.ArgumentsBad or Pkcs11.Ckr.FunctionRejected };
 
+    // Returns the cached state, completed with the fields that are read for each call.
     private async Task<MachineState> CompleteStateAsync(MachineList list, CachedCheck<MachineState?> cache)
     {
         var state = await cache.AskAsync() ?? throw new RefusalException("This machine does not find its state in time.", Problem.Unavailable);
@@ -198,7 +199,8 @@ public sealed class MachineServer(
         return (await new HsmMembership(layout, time).LeaveAsync(hsm, cancel)).ToArray();
     }
 
-    // An erased HSM can't sign the last calls. If the trail does not close, the removal continues, and readers name the gap.
+    // Asks the servers to close the trail, because an erased HSM can't sign the last calls. If that fails,
+    // the removal continues, and readers of the trail report the gap.
     private async Task CloseTrailAsync(CancellationToken cancel)
     {
         if (await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.CloseTrail, cancel) is null)
@@ -221,19 +223,20 @@ public sealed class MachineServer(
         return await requests.FindAsync(MachineRemoval.OperationsOf(own, list.Cluster, isStolen: false), cancel) is { Missing: 0 };
     }
 
+    /// <summary>Builds this machine's report. Each part counts as failing unless it has answered.</summary>
     internal async Task<MachineState?> ReadStateAsync(CancellationToken cancel)
     {
         var cluster = MachineList.Require(layout).Cluster.Cluster;
 
         // A hanging supervisor stops no calls, so it must not hide the state of the other parts.
         var reader = new StatusReader(layout, time) { SupervisorWithin = TimeSpan.FromSeconds(1) };
-        var hsms = reader.ReadHsmsAsync(cancel);
-        var reports = servers(cancel);
+        var hsmsTask = reader.ReadHsmsAsync(cancel);
+        var serversTask = servers(cancel);
 
         // An HSM without its store can take longer to answer than the other machine waits.
-        await Task.WhenAll(hsms, reports).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(hsmsTask, serversTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var backups = Array.Find(BackupCheck.Run(layout, time.GetUtcNow()), backup => backup.Cluster == cluster);
-        var serversReport = reports.IsCompletedSuccessfully ? await reports : null;
+        var serversReport = serversTask.IsCompletedSuccessfully ? await serversTask : null;
         var serversReader = new ServersReader(layout);
         var hasApis = new EndpointFiles(layout).Exist;
         var state = new MachineState(
@@ -245,14 +248,14 @@ public sealed class MachineServer(
             backups?.LastOfAnyMachine,
             backups?.IsFailing == true
         );
-        if (!hsms.IsCompletedSuccessfully)
+        if (!hsmsTask.IsCompletedSuccessfully)
         {
             // The servers may use the HSMs of other machines.
             var withoutHsms = serversReader.Add(new(layout.Root, SupervisorPid: 0, Hsms: []), serversReport);
             return hasApis && withoutHsms.ServersServe ? state with { Apis = MachineState.Ok } : state;
         }
 
-        var status = await hsms;
+        var status = await hsmsTask;
         status = status with { Hsms = Array.FindAll(status.Hsms, hsm => hsm.Cluster == cluster), Backups = backups is null ? [] : [backups] };
         var findings = diagnose(serversReader.Add(status, serversReport));
         return OwnState.Of(state, status.Hsms, findings);

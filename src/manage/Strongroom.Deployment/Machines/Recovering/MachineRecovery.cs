@@ -80,6 +80,7 @@ public sealed class MachineRecovery(
             HasBegun = () => Machines.Member.IsRecovering,
         };
 
+    // Require refuses a list with an unfinished transfer, but this command must continue its own.
     private MachineList Machines => MachineList.Find(layout) is { Member.Transfer: Command } begun ? begun : MachineList.Require(layout);
 
     public async Task RunAsync(CancellationToken cancel)
@@ -117,7 +118,7 @@ public sealed class MachineRecovery(
     {
         var list = Machines;
         MemberExport.RequireProgram();
-        if (HsmAddress.TryBind(IPAddress.Parse(list.Member.Address), 0) is not null)
+        if (HsmAddress.TryBind(IPAddress.Parse(list.Member.Address), port: 0) is not null)
         {
             throw new RefusalException(
                 $"This machine no longer has its address {list.Member.Address}. Nothing was changed.",
@@ -168,7 +169,8 @@ public sealed class MachineRecovery(
         }
     }
 
-    // In a fork, use the saved side, because the other side may have overwritten the member's database since.
+    // Returns this machine's copy of the records. In a fork, that is the saved side, because the other side may have
+    // overwritten the member's database since.
     private async Task<StorePair> ExportAsync(MachineList list, CancellationToken cancel)
     {
         var copy = ForkReport.FindOpen(list) is { HasHistory: true }
@@ -217,7 +219,7 @@ public sealed class MachineRecovery(
     private async Task RebuildAsync(CancellationToken cancel)
     {
         var list = Machines;
-        var cluster = Machines.Cluster;
+        var cluster = list.Cluster;
 
         // An interrupted attempt may have left half an identity.
         list.Files.CreateIdentity(list.Member.Name, IPAddress.Parse(list.Member.Address));
@@ -248,7 +250,8 @@ public sealed class MachineRecovery(
     {
         try
         {
-            return (await StorePair.InEtcd(layout, cluster, new MachineList(layout, cluster).LocationWith([])).ReadPositionAsync(cancel)).Epoch;
+            var stores = StorePair.InEtcd(layout, cluster, new MachineList(layout, cluster).LocationWith([]));
+            return (await stores.ReadPositionAsync(cancel)).Epoch;
         }
         catch (StoreException failed)
         {

@@ -11,6 +11,7 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
 {
     private readonly LastContact _contact = new(layout, list);
 
+    /// <summary>Warns of the writes that would be lost. Throws if a backup or another machine may have them.</summary>
     /// <param name="copy">The end of the records from which the recovery continues. The HSM may have seen more, through other members of etcd.</param>
     /// <param name="ignoresBackups">Whether a newer backup, or an unreadable repository, only warns.</param>
     public async Task CheckAsync(BackupPosition copy, bool ignoresBackups, CancellationToken cancel)
@@ -20,12 +21,7 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
         var hasNewerSide = fork is { HasHistory: true };
         var lacksNewerSide = facts.Missing is not [] && !hasNewerSide;
         bool IsRelevant(ListedBackup backup) => !hasNewerSide || MayBeOfOwnSide(backup, facts);
-        var obstacle = lacksNewerSide
-            ? (
-                $"The store is forked, and {list.Member.Name} does not have the newer side.",
-                $"Start all machines, and follow `{OwnCommand.In(layout, "status")}`."
-            )
-            : await FindNewerBackupAsync(copy, IsRelevant, cancel);
+        var obstacle = lacksNewerSide ? DescribeMissingSide() : await FindNewerBackupAsync(copy, IsRelevant, cancel);
 
         if (obstacle is { } found)
         {
@@ -37,10 +33,10 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
             progress.Warning(found.Text);
         }
 
-        if (fork is { HasHistory: true })
+        if (hasNewerSide)
         {
             progress.Warning(
-                fork.StoreBackup is { } file
+                fork!.StoreBackup is { } file
                     ? $"The other side of the fork is given up. Its keys are in {Path.Combine(layout.Backups, file)}."
                     : "The other side of the fork is given up, and this machine has no backup of it. Keep the other machines' folders."
             );
@@ -64,22 +60,29 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
         }
     }
 
+    private (string Text, string Remedy) DescribeMissingSide()
+    {
+        var text = $"The store is forked, and {list.Member.Name} does not have the newer side.";
+        return (text, $"Start all machines, and follow `{OwnCommand.In(layout, "status")}`.");
+    }
+
     // Sequences can't tell the sides apart. A backup is of the other side if the store is proven to contain its head.
     private static bool MayBeOfOwnSide(ListedBackup backup, ForkFacts facts) =>
         backup.Entry!.Position!.Proof is null || facts.Missing.Any(head => head.Witness == backup.Id);
 
+    // Describes a backup that is newer than the copy, or may be because it can't be read. Null if there is none.
     private async Task<(string Text, string Remedy)?> FindNewerBackupAsync(BackupPosition copy, Predicate<ListedBackup> isRelevant, CancellationToken cancel)
     {
         const string Repair = "Repair the backup repository, and repeat the command.";
         var regions = new RegionFiles(layout);
         try
         {
-            if (regions.ReadTarget(regions.RegionOf(list.Cluster)) is not { } store)
+            if (regions.ReadTarget(regions.RegionOf(list.Cluster)) is not { } repository)
             {
                 return null;
             }
 
-            var listed = await ListedBackup.ListAsync(store, cancel);
+            var listed = await ListedBackup.ListAsync(repository, cancel);
             var newer = Array.Find(listed, backup =>
                 backup is { Fault: null, Entry: { Position: { } position } entry }
                 && entry.Content == list.Cluster.Cluster
@@ -90,7 +93,7 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
             {
                 return (
                     $"{newer.Id} from {newer.Entry!.Created:u} has commits that are not in this machine's copy, and may have keys that {list.Member.Name} lacks.",
-                    $"Restore that backup on a new machine, with `strongroom restore --repository {ShellWord.Quote(store.Store)}`."
+                    $"Restore that backup on a new machine, with `strongroom restore --repository {ShellWord.Quote(repository.Store)}`."
                 );
             }
 

@@ -26,6 +26,7 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
         return epoch;
     }
 
+    /// <summary>Withdraws the servers, waits for the KMS's new metadata key, and ends all sessions.</summary>
     public async Task RunAsync(IEnumerable<string?> servers, WireAdminWord[] credentials, CancellationToken cancel)
     {
         if (await WithdrawAsync(servers, credentials, cancel) is not { } epoch)
@@ -40,15 +41,18 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
         }
 
         var kms = new KmsMaintenance(layout, time);
-        var standstill = new PollTimer(MaxStandstill, time);
+        var stallTimer = new PollTimer(MaxStandstill, time);
         int? leftBefore = null;
         var rotation = (await kms.ReadAsync(cancel)).Rotation;
         while (rotation.Epoch < epoch || rotation.Left > 0)
         {
-            var hasProgressed = rotation.Left != leftBefore;
-            standstill = hasProgressed ? new(MaxStandstill, time) : standstill;
-            leftBefore = rotation.Left;
-            if (standstill.IsOver)
+            if (rotation.Left != leftBefore)
+            {
+                leftBefore = rotation.Left;
+                stallTimer = new(MaxStandstill, time);
+            }
+
+            if (stallTimer.IsOver)
             {
                 throw new RefusalException(
                     "The KMS has not replaced its metadata key yet. All HSMs must serve for that. Repeat the command when this shows that they do:",
@@ -56,7 +60,7 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
                 );
             }
 
-            await standstill.PauseAsync(cancel);
+            await stallTimer.PauseAsync(cancel);
             rotation = (await kms.ReadAsync(cancel)).Rotation;
         }
 

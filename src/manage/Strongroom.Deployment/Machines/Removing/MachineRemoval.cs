@@ -64,14 +64,10 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                 Change("mark the machines", MarkAsync).Unless(AreUntrusted),
                 // The HSMs go first. Without them, a machine can't read the list of machines, so it does not add its member again.
                 Change("remove their HSMs, and replace the cluster key", WithdrawHsmsAsync).Unless(AreUntrusted),
-                Change("withdraw their KMS servers", cancel =>
-                        KmsKeys.WithdrawAsync(StillTrusted.Select(machine => machine.KmsServer), PendingRequests.Credentials, cancel)
-                    )
-                    .Unless(AreUntrusted),
+                Change("withdraw their KMS servers", WithdrawKmsServersAsync).Unless(AreUntrusted),
                 Change("remove their members of etcd", RemoveMembersAsync).Unless(AreUntrusted),
                 Ensure("wait until etcd refuses their certificates", AwaitRestartsAsync).WithoutLock(),
-                Change("replace the KMS's keys", cancel => KmsKeys.RunAsync(_leaving.Select(machine => machine.KmsServer), PendingRequests.Credentials, cancel))
-                    .WithoutLock(),
+                Change("replace the KMS's keys", ReplaceKmsKeysAsync).WithoutLock(),
                 Ensure("make a backup", BackUpAsync).WithoutLock(),
                 // This is last, because only the list shows that the removal is unfinished.
                 Change("take them off the list of machines", MarkAsRemoved).WithoutLock(),
@@ -119,7 +115,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         progress.Line(balancerStep);
     }
 
-    /// <summary>What admins approve.</summary>
+    /// <summary>Returns the operations that admins approve for a machine's removal, one in each line.</summary>
     internal static string OperationsOf(Machine machine, DeployedCluster cluster, bool isStolen) =>
         string.Join(
             '\n',
@@ -201,7 +197,8 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         }
     }
 
-    // Each machine has a request of its own, because it looks for that one before it destroys its keys. All are opened first, so that admins need one visit.
+    // Waits for the approval of one request per machine, because each machine looks for its own before it destroys its
+    // keys. All requests are opened first, so that admins can approve them in one visit.
     private async Task AwaitApprovalsAsync(CancellationToken cancel)
     {
         var requests = new PendingRequests(layout, _list.Cluster);
@@ -266,7 +263,8 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         }
     }
 
-    // The check and the mark are one transaction. So two machines can't remove each other.
+    // Marks each machine as being removed. The same transaction checks that this machine is not marked itself, so two
+    // machines can't remove each other.
     private async Task MarkAsync(CancellationToken cancel)
     {
         var hsms = await ListHsmsAsync(cancel);
@@ -337,6 +335,12 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
 
         _leaving = Array.ConvertAll(_leaving, machine => machine with { IsStolen = machine.IsStolen || IsMarkedAsStolen(machine) });
     }
+
+    private Task WithdrawKmsServersAsync(CancellationToken cancel) =>
+        KmsKeys.WithdrawAsync(StillTrusted.Select(machine => machine.KmsServer), PendingRequests.Credentials, cancel);
+
+    private Task ReplaceKmsKeysAsync(CancellationToken cancel) =>
+        KmsKeys.RunAsync(_leaving.Select(machine => machine.KmsServer), PendingRequests.Credentials, cancel);
 
     private async Task<string[]> ListHsmsAsync(CancellationToken cancel)
     {

@@ -67,6 +67,7 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
         return [new(SyncMetric, (ulong)facts.Sync.TotalMicroseconds, IsGauge: true), .. roundTrips, .. elections];
     }
 
+    /// <summary>Returns the first machine in <paramref name="faster"/> that can lead etcd at once, or null.</summary>
     internal static Machine? ChooseSuccessor(MemberView view, Machine[] machines, string[] faster) =>
         view.FindSuccessor(faster.SelectMany(name => machines.Where(machine => machine.Name == name)));
 
@@ -104,7 +105,8 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
     private SpeedFacts.Report[] ListReports() =>
         [.. _reports.Select(last => new SpeedFacts.Report(last.Key, last.Value.State, Time.GetElapsedTime(last.Value.At)))];
 
-    // Waits only briefly, so that a silent machine does not delay the next round. Its request continues meanwhile.
+    // While this machine is slow, asks for the others' reports. It waits only briefly, so that a silent machine does
+    // not delay the next round. That machine's request continues meanwhile.
     private async Task AskOthersAsync(CancellationToken cancel)
     {
         if (_measured is { Speed.IsSlow: true } && MachineList.Find(layout) is { } list)

@@ -32,6 +32,7 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         return _request.Answer(question, key, roots, customer, passphrase, DateTimeOffset.UtcNow);
     }
 
+    // Builds the question of the approval request from the certificates that must be renewed.
     private async Task<string> ReadQuestionAsync(CancellationToken cancel)
     {
         await run.RequireUpgradedAsync(cancel);
@@ -85,10 +86,10 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         string? OfferedTo(string hsm) => (string?)arguments["identities"]?[hsm]?[0];
         bool IsKept(string hsm) => OfferedTo(hsm) is { } offered && EndsLater(FindCertificate(hsm, records), offered);
         List<string> unchanged = [.. _request.Hsms.Where(IsKept)];
-        if ((string?)arguments["cluster"] is { } ofCluster)
+        if ((string?)arguments["cluster"] is { } offeredToCluster)
         {
             var present = await new ClusterControl(run.Layout).GetCertificatesAsync(run.Cluster, cancel);
-            if (EndsLater(present.ClusterCertificate, ofCluster))
+            if (EndsLater(present.ClusterCertificate, offeredToCluster))
             {
                 unchanged.Add(TheCluster);
             }
@@ -159,9 +160,8 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
         var isInJob = arguments["hsms"]!.AsArray().Any(named => (string?)named == turn.Hsm.Hsm);
         if (isInJob && arguments["identities"]?[turn.Hsm.Hsm] is JsonArray { Count: 2 })
         {
-            CeremonyRoots.WriteCertificates(turn.Layout.Hsm(turn.Hsm.Id), kind =>
-                (string)arguments[kind == RootKind.Owner ? "owner_root" : "manufacturer_root"]!
-            );
+            string Pem(RootKind kind) => (string)arguments[kind == RootKind.Owner ? "owner_root" : "manufacturer_root"]!;
+            CeremonyRoots.WriteCertificates(turn.Layout.Hsm(turn.Hsm.Id), Pem);
         }
 
         await ClientFiles.FollowAuthorityAsync(turn.Layout, turn.Cluster, cancel);

@@ -8,7 +8,8 @@ internal sealed record HsmIdentity(string Hsm, string Certificate)
 {
     public static RecordKind<HsmIdentity> Kind { get; } = new("hsm-identities", JobJson.Default.HsmIdentity, identity => identity.Hsm);
 
-    /// <summary>Stores missing certificates of our HSMs. An old one stays, as only its name and key count.</summary>
+    /// <summary>Stores the certificates of this machine's HSMs if they are missing.</summary>
+    /// <remarks>An old certificate is not replaced, because a renewal needs only its name and key.</remarks>
     public static void Publish(Layout layout, JobRecords records)
     {
         var stored = records.Shared.Read()?.Records;

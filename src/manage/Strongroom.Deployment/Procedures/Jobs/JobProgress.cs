@@ -24,6 +24,7 @@ internal sealed record JobProgress(Job Job, JobMember[] Members)
             }
 
             // The share holders are at the first machine, so no other can begin without it.
+            // False sorts before true: a working member comes first, and Job.First leads each round.
             return Unfinished
                 .Where(member => IsRestart || member.Serves || (member.Hsm == Job.First && Job.Name == JobNames.Shares))
                 .OrderBy(member => member.Part.State != PartState.Working)

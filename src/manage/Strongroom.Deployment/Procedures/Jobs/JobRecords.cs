@@ -50,7 +50,8 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
         [
             .. from hsm in ownIds.Concat(KnownCluster.ElsewhereOf(layout, own).Select(place => place.Hsm))
             let machine = Array.Find(machines, candidate => candidate.Hsms.Contains(hsm))
-            select new JobMember(hsm, machine is { Hsms: [_] } ? machine.Name : hsm, ownIds.Contains(hsm), new(Name: "", hsm, JobId: "")),
+            let title = machine is { Hsms: [_] } ? machine.Name : hsm
+            select new JobMember(hsm, title, IsHere: ownIds.Contains(hsm), new JobPart(Name: "", hsm, JobId: "")),
         ];
     }
 
@@ -84,16 +85,12 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
         }
     }
 
-    internal static JobMember[] AddVotes(JobMember[] members, Machine[] machines, MemberView view) =>
-        Array.ConvertAll(members, member =>
-            Array.Find(machines, candidate => candidate.Hsms.Contains(member.Hsm)) is { } machine
-                ? member with
-                {
-                    IsOutsideEtcd = !view.Votes(machine),
-                    IsNeededByEtcd = !view.HasMajorityWithout(machine),
-                }
-                : member
-        );
+    /// <summary>Sets for each member whether its machine votes in etcd, and whether the majority needs it.</summary>
+    internal static JobMember[] AddVotes(JobMember[] members, Machine[] machines, MemberView view) => Array.ConvertAll(members, member =>
+        {
+            var machine = Array.Find(machines, candidate => candidate.Hsms.Contains(member.Hsm));
+            return machine is null ? member : member with { IsOutsideEtcd = !view.Votes(machine), IsNeededByEtcd = !view.HasMajorityWithout(machine) };
+        });
 
     /// <summary>Opens a job and returns it. If one with this name is still open, returns that instead.</summary>
     public Job Open(Job job)
@@ -124,16 +121,19 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     /// <summary>Marks a job as done. That also removes its arguments, which may have a credential.</summary>
     public void Finish(Job job) => Shared.Change(records => Find(records, Job.Kind, job.Name) == job ? records.With(Job.Kind, job.AsDone()) : records);
 
-    /// <summary>Lets a failed job continue: deletes the parts that must begin again (null deletes a record).</summary>
-    public void Resume(Job job) =>
-        Shared.Change(records =>
-            records.Apply(
-                ProgressOf(job, records).ListToRepeat().Select(member => new RecordWrite($"{JobPart.Kind.Folder}/{job.Name}/{member.Hsm}", Content: null))
-            )
-        );
+    /// <summary>Lets a failed job continue, by deleting the parts that must begin again.</summary>
+    public void Resume(Job job)
+    {
+        RecordWrite Delete(JobMember member) => new($"{JobPart.Kind.Folder}/{job.Name}/{member.Hsm}", Content: null);
+        Shared.Change(records => records.Apply(ProgressOf(job, records).ListToRepeat().Select(Delete)));
+    }
 
-    public void Cancel(Job job) =>
-        Shared.Change(records => Find(records, Job.Kind, job.Name) == job ? records.Apply([new($"{Job.Kind.Folder}/{job.Name}", Content: null)]) : records);
+    /// <summary>Deletes a job's record, unless the record has changed meanwhile.</summary>
+    public void Cancel(Job job)
+    {
+        var deletion = new RecordWrite($"{Job.Kind.Folder}/{job.Name}", Content: null);
+        Shared.Change(records => Find(records, Job.Kind, job.Name) == job ? records.Apply([deletion]) : records);
+    }
 
     private Machine[] Machines => cluster.Member is null ? [] : new MachineList(layout, cluster).Known;
 
@@ -150,6 +150,7 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
 
     private static Version? ParseVersion(string? text) => Version.TryParse(text, out var version) ? version : null;
 
+    // Returns an HSM's part of the job. A record that is missing, damaged or from another job counts as not begun.
     private static JobPart PartOf(Job job, string hsm, RecordSet records)
     {
         var part = Find(records, JobPart.Kind, $"{job.Name}/{hsm}");

@@ -86,7 +86,9 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
                 await RequireUpgradedAsync(cancel);
             }
 
-            job = Records.Open(new(name, ResourceName.Draw(), Records.OwnHsms[0].Hsm, (await prepare()).ToJsonString()));
+            var firstHsm = Records.OwnHsms[0].Hsm;
+            var arguments = (await prepare()).ToJsonString();
+            job = Records.Open(new Job(name, ResourceName.Draw(), firstHsm, arguments));
         }
 
         if (!isWanted(job))
@@ -113,6 +115,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         }
     }
 
+    // Does this machine's parts and shows the others' progress, until the job is done or can't continue.
     private async Task FollowAsync(Job job, bool mayAsk, CancellationToken cancel)
     {
         Records.Resume(job);
@@ -126,22 +129,22 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         mayAsk &= commands.Source != SecretSource.None;
         try
         {
-            var idle = new PollTimer(patience) { Interval = Interval };
+            var idleTimer = new PollTimer(patience) { Interval = Interval };
             while (await ObserveAsync(job, cancel) is { } state)
             {
                 jobLock ??= worker.TryClaim(job);
                 view.Show(state);
-                view.RequireProgress(state, mayAskHere: mayAsk, isPatienceOver: idle.IsOver);
+                view.RequireProgress(state, mayAskHere: mayAsk, isPatienceOver: idleTimer.IsOver);
                 var hasWorked = jobLock is not null && await worker.StepAsync(state, cancel);
                 mayAsk &= !hasWorked;
                 if (!hasWorked)
                 {
-                    await idle.PauseAsync(cancel);
+                    await idleTimer.PauseAsync(cancel);
                 }
 
                 if (hasWorked || state.Next is { Serves: true })
                 {
-                    idle = new(patience) { Interval = Interval };
+                    idleTimer = new(patience) { Interval = Interval };
                 }
             }
 
@@ -153,7 +156,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         }
     }
 
-    // Returns null when the job is done.
+    // Reads the job's progress, and which members serve. Returns null when the job is done.
     private async Task<JobProgress?> ObserveAsync(Job job, CancellationToken cancel)
     {
         // This machine's HSM can't read the store while another machine's member of etcd restarts.

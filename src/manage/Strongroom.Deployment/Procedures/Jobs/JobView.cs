@@ -17,9 +17,12 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
     /// <summary>Reports what has changed since the last call.</summary>
     public void Show(JobProgress state)
     {
-        foreach (var member in state.Members.Except(state.Unfinished).Where(member => _finished.Add(member.Hsm)))
+        foreach (var member in state.Members.Except(state.Unfinished))
         {
-            progress.Done($"{member.Title} has done its part");
+            if (_finished.Add(member.Hsm))
+            {
+                progress.Done($"{member.Title} has done its part");
+            }
         }
 
         if (Describe(state) is { } text)
@@ -92,6 +95,7 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
             : $"{next.Title} does its part";
     }
 
+    // Returns the refusal for a job that has failed or needs a person. Null if the job can continue.
     private static RefusalException? FindReasonToStop(Layout layout, JobProgress state, bool mayAskHere)
     {
         var name = state.Job.Name;

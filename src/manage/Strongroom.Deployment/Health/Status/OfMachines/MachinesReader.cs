@@ -11,7 +11,7 @@ namespace Strongroom.Deployment.Health.Status.OfMachines;
 /// <summary>Asks all machines of a cluster for their state.</summary>
 public static class MachinesReader
 {
-    // A machine that works answers sooner, so its ports need no knock.
+    // A working machine answers sooner, so its ports need no test.
     private static readonly TimeSpan KnockAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>Asks a second time if a running part has not answered, because a busy machine can miss one deadline.</summary>
@@ -21,11 +21,11 @@ public static class MachinesReader
     {
         using var etcd = MemberView.Connect(list.Files);
         var first = await ReadOnceAsync(list, etcd, budget, cancel);
-        var isDoubtful = first.Observed.Any(IsLate) || first is { HasLeader: false, IsMajorityRunning: true };
-        return isDoubtful ? await budget.OrAsync(ReadOnceAsync(list, etcd, budget, cancel), first) : first;
+        var needsSecondTry = first.Observed.Any(IsLate) || first is { HasLeader: false, IsMajorityRunning: true };
+        return needsSecondTry ? await budget.OrAsync(ReadOnceAsync(list, etcd, budget, cancel), first) : first;
     }
 
-    /// <summary>Refuses a change of the machines that would fail on one of these. Each must restart its member, and store new keys.</summary>
+    /// <summary>Throws if a machine's disk is full, because each must restart etcd and store new keys.</summary>
     /// <remarks>A machine that does not answer passes, because it must not delay the removal of a stolen one.</remarks>
     internal static Task RequireDiskRoomAsync(IEnumerable<Machine> machines, CancellationToken cancel) =>
         Task.WhenAll(
@@ -51,15 +51,7 @@ public static class MachinesReader
         var members = MemberView.ReadAsync(etcd, machines, cancel);
         var alarm = FindAlarmAsync(etcd, members, cancel);
         var others = machines.Where(machine => machine.Name != list.Member.Name);
-        var observed = await Task.WhenAll(
-            machines.Select(async machine =>
-                await ObserveAsync(machine, others, members, budget, cancel) with
-                {
-                    IsOwn = machine.Name == list.Member.Name,
-                    ClockFault = (await clocks).FaultOf(machine.Name),
-                }
-            )
-        );
+        var observed = await Task.WhenAll(machines.Select(ObserveWithClockAsync));
 
         // While this machine changes its address, the others may already trust only its next certificate.
         var isMoving = new NextIdentity(list.Files).IsInUse;
@@ -70,6 +62,12 @@ public static class MachinesReader
         }
 
         return MachinesStatus.Of(observed, (await members).Spare, await budget.OrAsync(alarm, null));
+
+        async Task<ObservedMachine> ObserveWithClockAsync(Machine machine)
+        {
+            var seen = await ObserveAsync(machine, others, members, budget, cancel);
+            return seen with { IsOwn = machine.Name == list.Member.Name, ClockFault = (await clocks).FaultOf(machine.Name) };
+        }
     }
 
     // Asks a machine for its state. If it or its member of etcd is silent, tests its ports to tell "busy" from "down".
@@ -156,7 +154,7 @@ public static class MachinesReader
         }
         catch (StoreAwayException)
         {
-            return null; // The next look shows the member as lost.
+            return null; // The next status shows the member as lost.
         }
     }
 }

@@ -53,6 +53,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
 
     internal IEnumerable<string> Hsms => Observed.SelectMany(observed => observed.Machine.Hsms);
 
+    /// <summary>Builds the status. Both etcd's voters and the serving machines limit the spare machines.</summary>
     /// <param name="spareVoters"><see cref="MemberView.Spare"/>: negative if etcd has stopped.</param>
     internal static MachinesStatus Of(ObservedMachine[] observed, int spareVoters, string? alarm)
     {
@@ -85,8 +86,8 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
         }
 
         var ownHsms = hsms.Where(hsm => own.Machine.Hsms.Contains(hsm.Hsm));
-        var agreeing = own with { State = OwnState.Of(reported, ownHsms, findings) };
-        return Of(Array.ConvertAll(Observed, observed => observed.IsOwn ? agreeing : observed), SpareVoters, Alarm);
+        var updatedOwn = own with { State = OwnState.Of(reported, ownHsms, findings) };
+        return Of(Array.ConvertAll(Observed, observed => observed.IsOwn ? updatedOwn : observed), SpareVoters, Alarm);
     }
 
     /// <summary>Rebuilds the rows. Their remedies suggest removing a lost machine only if that is allowed.</summary>

@@ -4,8 +4,9 @@ using Strongroom.Deployment.Health.Findings;
 namespace Strongroom.Deployment.Health.Status.OfMachines;
 
 /// <summary>
-/// The time for one look at a deployment. Each first question has a deadline of about three seconds, and all are asked at once. Questions that need an
-/// earlier answer get what is left. Like those deadlines, the budget lasts longer on an overloaded machine.
+/// The time limit for reading a deployment's status. Independent requests run in parallel, each with a deadline of
+/// about three seconds. Requests that need an earlier answer get the remaining time. Like those deadlines, the budget
+/// lasts longer on an overloaded machine.
 /// </summary>
 internal sealed class TimeBudget(CancellationToken over)
 {

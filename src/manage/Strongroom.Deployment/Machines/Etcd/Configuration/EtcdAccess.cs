@@ -48,6 +48,7 @@ public sealed record EtcdAccess(IReadOnlyList<string> Endpoints, string Ca, stri
         return new(ParseEndpoints(string.Join(',', endpoints)), ca, certificate, key);
     }
 
+    // Checks HOST:PORT, which may begin with https://, and returns it without that prefix.
     private static string ParseEndpoint(string endpoint)
     {
         const string Tls = "https://";

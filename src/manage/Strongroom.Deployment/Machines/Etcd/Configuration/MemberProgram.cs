@@ -42,6 +42,7 @@ public static class MemberProgram
         from data in files.ListData()
         select Of(files, data, []);
 
+    /// <summary>Returns the program and options that start this machine's member.</summary>
     /// <param name="isNew">Whether this creates the etcd. The supervisor never does, because a sole member that has lost its data would start empty.</param>
     internal static ChildProgram Of(MemberFiles files, ManagedMember member, bool isNew)
     {
@@ -98,7 +99,8 @@ public static class MemberProgram
         ];
     }
 
-    // After SIGTERM, etcd would wait several seconds for its clients. It has written everything that it acknowledged, and the servers hand its leadership over.
+    // The member is killed, because after SIGTERM etcd would wait several seconds for its clients. That is safe: it has
+    // written everything that it acknowledged, and the servers hand its leadership over.
     private static ChildProgram Of(MemberFiles files, string data, string[] options) =>
         new(Name, "etcd", options, OwnEtcd.Environment, files.Log)
         {

@@ -50,6 +50,7 @@ internal sealed class MemberUpgrade(MemberFiles files, string store)
         Version? installed = null;
         try
         {
+            // The supervisor's hook is synchronous, so this blocks until etcd has printed its version.
             installed = Recorded is null ? null : Task.Run(() => EtcdVersion.FindAsync(CancellationToken.None)).GetAwaiter().GetResult();
             return FindObstacle(installed);
         }
@@ -60,7 +61,7 @@ internal sealed class MemberUpgrade(MemberFiles files, string store)
         }
     }
 
-    // Returns whether it has written.
+    // Returns false if the same version is already recorded.
     private bool WriteIfChanged(MemberVersion version)
     {
         if (version == Recorded)

@@ -103,8 +103,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
 
     public string LogFile(EtcdMember member) => _files.LogOf(member.Name);
 
-    /// <summary>Waits until a majority of the members has elected a leader.</summary>
-    /// <exception cref="RefusalException">There is no leader after a minute. The message contains the end of a member's log.</exception>
+    /// <summary>Waits until the members have elected a leader. Throws after a minute, quoting a member's log.</summary>
     public async Task WaitAsync(CancellationToken cancel)
     {
         if (!await new PollTimer(ReadyWithin, _time).WaitUntilAsync(IsAnyHealthyAsync, cancel))
@@ -115,8 +114,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         async Task<bool> IsAnyHealthyAsync() => (await Task.WhenAll(members.Select(member => IsHealthyAsync(member, cancel)))).Contains(true);
     }
 
-    /// <summary>Waits until one member is connected to a majority.</summary>
-    /// <exception cref="RefusalException">It is not after a minute. The message has the end of its log.</exception>
+    /// <summary>Waits until one member is connected to a majority. Throws after a minute, quoting its log.</summary>
     internal async Task WaitForMemberAsync(EtcdMember member, CancellationToken cancel)
     {
         if (!await new PollTimer(ReadyWithin, _time).WaitUntilAsync(() => IsHealthyAsync(member, cancel), cancel))
@@ -151,52 +149,36 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     {
         var client = $"https://{member.Address}:{Ports.EtcdClient}";
         var peer = PeerUrl(member);
-        var ca = _files.Authority;
-        var certificate = _files.CertificateOf(member.Name);
-        var key = _files.KeyOf(member.Name);
+        var allPeers = string.Join(',', members.Select(other => $"{other.Name}={PeerUrl(other)}"));
         return
         [
-            "--name",
-            member.Name,
-            "--data-dir",
-            _files.DataOf(member.Name),
-            "--logger",
-            "zap",
-            "--log-outputs",
-            "stderr",
-            "--log-level",
-            "warn",
-            "--listen-client-urls",
-            client,
-            "--advertise-client-urls",
-            client,
-            "--listen-peer-urls",
-            peer,
-            "--initial-advertise-peer-urls",
-            peer,
-            "--initial-cluster",
-            string.Join(',', members.Select(other => $"{other.Name}={PeerUrl(other)}")),
-            "--initial-cluster-token",
-            cluster.Value,
-            "--client-cert-auth",
-            "--trusted-ca-file",
-            ca,
-            "--cert-file",
-            certificate,
-            "--key-file",
-            key,
-            "--peer-client-cert-auth",
-            "--peer-trusted-ca-file",
-            ca,
-            "--peer-cert-file",
-            certificate,
-            "--peer-key-file",
-            key,
-            "--heartbeat-interval",
-            "50",
-            "--election-timeout",
-            "500", // all members are on one machine: a lost leader is replaced within a second
+            .. Option("name", member.Name),
+            .. Option("data-dir", _files.DataOf(member.Name)),
+            .. Option("logger", "zap"),
+            .. Option("log-outputs", "stderr"),
+            .. Option("log-level", "warn"),
+            .. Option("listen-client-urls", client),
+            .. Option("advertise-client-urls", client),
+            .. Option("listen-peer-urls", peer),
+            .. Option("initial-advertise-peer-urls", peer),
+            .. Option("initial-cluster", allPeers),
+            .. Option("initial-cluster-token", cluster.Value),
+            .. TlsOptions(prefix: ""),
+            .. TlsOptions(prefix: "peer-"),
+            .. Option("heartbeat-interval", "50"),
+            // All members are on one machine, so a lost leader is replaced within a second.
+            .. Option("election-timeout", "500"),
         ];
+
+        string[] TlsOptions(string prefix) =>
+            [
+                $"--{prefix}client-cert-auth",
+                .. Option($"{prefix}trusted-ca-file", _files.Authority),
+                .. Option($"{prefix}cert-file", _files.CertificateOf(member.Name)),
+                .. Option($"{prefix}key-file", _files.KeyOf(member.Name)),
+            ];
+
+        static string[] Option(string name, string value) => [$"--{name}", value];
     }
 
     private static RefusalException NotReady(string name, string log)
