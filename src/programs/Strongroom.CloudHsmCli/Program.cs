@@ -57,8 +57,8 @@ internal static class Program
         return CommandLineRun.RunAsync(args);
     }
 
-    // Returns the name by which the program was called. On Linux the names are links, and the runtime provides only
-    // their target. cmdline is indexed from its end (which is a \0), because an emulator can put words before the name.
+    // Returns argv[0] without its folder. On Linux, the tools' names are links, and .NET reports only their target.
+    // Count from the end of cmdline, which ends with \0, because an emulator can put its own arguments first.
     private static string CalledAs() =>
         OperatingSystem.IsWindows()
             ? Path.GetFileNameWithoutExtension(Environment.ProcessPath!).ToLowerInvariant()

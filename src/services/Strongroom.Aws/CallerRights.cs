@@ -95,7 +95,8 @@ public sealed class CallerRights
     /// <summary>Returns another caller's rights at the same time and place, for forecasts.</summary>
     public CallerRights Of(Caller other) => new(_identities!, other, Origin ?? default, _now, _service!);
 
-    /// <summary>Returns the users of an account, and a session of each of its roles. Also returns those of these ARNs that name a session of such a role.</summary>
+    /// <summary>Returns an account's users, a placeholder session for each role, and the named sessions.</summary>
+    /// <param name="named">ARNs. Those that don't name a session of one of the account's roles are ignored.</param>
     public IEnumerable<(Caller Caller, bool IsAnySession)> CallersOf(string account, IEnumerable<string> named)
     {
         var roles = _identities!.Record.AllRoles().Where(role => role.Account == account).ToDictionary(role => role.Name);
@@ -105,14 +106,12 @@ public sealed class CallerRights
             let parts = arn.Split(':', 6) is ["arn", _, "sts", "", var owner, var resource] && owner == account ? resource.Split('/') : []
             where parts is ["assumed-role", _, _] && roles.ContainsKey(parts[1])
             select (Sts.RoleSessions.CallerOf(roles[parts[1]], parts[2]), IsAnySession: false);
-        return _identities
-            .Record.Users.Where(user => user.Account == account)
-            .Select(user => (user.ToCaller(), IsAnySession: false))
-            .Concat(roles.Values.Select(role => (Sts.RoleSessions.CallerOf(role, session: ""), IsAnySession: true)))
-            .Concat(namedSessions);
+        var users = _identities.Record.Users.Where(user => user.Account == account);
+        var anySessions = roles.Values.Select(role => (Sts.RoleSessions.CallerOf(role, session: ""), IsAnySession: true));
+        return users.Select(user => (user.ToCaller(), IsAnySession: false)).Concat(anySessions).Concat(namedSessions);
     }
 
-    /// <summary>Throws the refusal that a call would certainly get. This does not authorise a call.</summary>
+    /// <summary>Throws if the call would be refused whatever its unknown values are. Does not authorise it.</summary>
     /// <param name="resource">An ARN or *. Null if it is not known yet.</param>
     public void RequirePossible(string action, string? resource)
     {
@@ -201,18 +200,14 @@ public sealed class CallerRights
 
     private void Require(string action, string resource, Decision decision)
     {
-        if (decision == Decision.Denied)
-        {
-            throw Denied(action, resource, ExplainDenial(action, resource));
-        }
-
         if (decision != Decision.Allowed)
         {
-            throw Denied(action, resource, $"because no identity-based policy allows the {action} action");
+            var reason = decision == Decision.Denied ? ExplainDenial(action, resource) : $"because no identity-based policy allows the {action} action";
+            throw Denied(action, resource, reason);
         }
     }
 
-    /// <summary>Returns the refusal in AWS's words.</summary>
+    /// <summary>Returns an AccessDeniedException with AWS's message, which ends with the reason.</summary>
     public AwsException Denied(string action, string resource, string reason) =>
         new(
             "AccessDeniedException",

@@ -20,7 +20,7 @@ public interface IAwsApi
     /// <param name="call">The request. It is signed and valid, but not yet authorised.</param>
     void AddConditions(AwsCall call) { }
 
-    /// <summary>Throws the refusal that a call would certainly get, whatever its other parameters are. Runs and logs nothing.</summary>
+    /// <summary>Throws if the call would be refused whatever its other parameters are. Runs and logs nothing.</summary>
     /// <param name="call">Its operation is the name of a permission. Its input names only the resource.</param>
     void Forecast(AwsCall call)
     {

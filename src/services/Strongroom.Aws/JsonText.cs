@@ -43,7 +43,6 @@ public static class JsonText
     }
 }
 
-/// <summary>The serializer, generated at build time.</summary>
 [JsonSerializable(typeof(JsonObject))]
 [JsonSerializable(typeof(byte[]))]
 internal sealed partial class AnswerNodes : JsonSerializerContext;

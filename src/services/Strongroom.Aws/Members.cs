@@ -37,11 +37,11 @@ public static class Members
     /// <summary>Removes members that are null.</summary>
     public static JsonObject Compact(JsonObject answer)
     {
-        for (var at = answer.Count - 1; at >= 0; at--)
+        for (var i = answer.Count - 1; i >= 0; i--)
         {
-            if (answer.GetAt(at).Value is null)
+            if (answer.GetAt(i).Value is null)
             {
-                answer.RemoveAt(at);
+                answer.RemoveAt(i);
             }
         }
 

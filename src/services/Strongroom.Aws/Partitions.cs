@@ -24,8 +24,8 @@ public static class Partitions
     /// <summary>Returns an ARN with the partition aws. Other texts are returned unchanged.</summary>
     public static string Stored(string arn)
     {
-        var end = arn.StartsWith("arn:aws-", StringComparison.Ordinal) ? arn.IndexOf(':', Default.Length) : -1;
-        return end > 0 ? string.Concat(Default, arn.AsSpan(end + 1)) : arn;
+        var partitionEnd = arn.StartsWith("arn:aws-", StringComparison.Ordinal) ? arn.IndexOf(':', Default.Length) : -1;
+        return partitionEnd > 0 ? string.Concat(Default, arn.AsSpan(partitionEnd + 1)) : arn;
     }
 
     /// <summary>

@@ -20,9 +20,9 @@ public static class Plaintexts
 
     internal static void Clear(JsonObject members)
     {
-        for (var at = 0; at < members.Count; at++)
+        for (var i = 0; i < members.Count; i++)
         {
-            var (name, value) = members.GetAt(at);
+            var (name, value) = members.GetAt(i);
             if (Secret.Contains(name) && value is JsonValue member && member.TryGetValue(out byte[]? secret))
             {
                 CryptographicOperations.ZeroMemory(secret);

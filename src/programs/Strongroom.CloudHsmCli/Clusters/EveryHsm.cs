@@ -5,9 +5,7 @@ using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Clusters;
 
-/// <summary>
-/// Asks all HSMs of the cluster at the same time, without a login: the HSMs in this program's configuration, and the HSMs that these name.
-/// </summary>
+/// <summary>Asks all HSMs at once, without a login: the configured ones, and those that these name.</summary>
 internal static class EveryHsm
 {
     /// <summary>The time limit for all answers of an HSM.</summary>
@@ -86,20 +84,22 @@ internal static class EveryHsm
     }
 
     // Returns one answer for each HSM, even if it was asked at both its configured and its reported address.
-    private static IEnumerable<HsmAnswer<T>> Merge<T>(Reply<T>[] replies, WireHsmPlace[] places)
+    private static IEnumerable<HsmAnswer<T>> Merge<T>(Reply<T>[] replies, WireHsmPlace[] members)
         where T : class
     {
-        foreach (var place in places)
+        foreach (var member in members)
         {
-            var endpoint = AddressOf(place).Resolve();
-            var reply = replies.FirstOrDefault(reply => reply.Hsm == place.Hsm) ?? replies.First(reply => endpoint.Equals(reply.Address.TryResolve()));
-            yield return new HsmAnswer<T>(reply.Address, place.Hsm, place.Zone, reply.Value, reply.Cause);
+            var endpoint = AddressOf(member).Resolve();
+
+            // A failed reply has no id, so it is found by its address.
+            var reply = replies.FirstOrDefault(reply => reply.Hsm == member.Hsm) ?? replies.First(reply => endpoint.Equals(reply.Address.TryResolve()));
+            yield return new HsmAnswer<T>(reply.Address, member.Hsm, member.Zone, reply.Value, reply.Cause);
         }
 
         // HSMs of the first release do not name the others. If the cluster has named its HSMs, then an address in the configuration that
         // does not answer does not belong to any of them.
-        bool IsUnlistedHsm(Reply<T> reply) => reply.Value is not null && places.All(place => place.Hsm != reply.Hsm);
-        var unlisted = places is [] ? replies : replies.Where(IsUnlistedHsm);
+        bool IsUnlistedHsm(Reply<T> reply) => reply.Value is not null && members.All(member => member.Hsm != reply.Hsm);
+        var unlisted = members is [] ? replies : replies.Where(IsUnlistedHsm);
         foreach (var reply in unlisted.DistinctBy(reply => reply.Hsm ?? reply.Address.ToString()))
         {
             yield return new HsmAnswer<T>(reply.Address, reply.Hsm, Zone: null, reply.Value, reply.Cause);

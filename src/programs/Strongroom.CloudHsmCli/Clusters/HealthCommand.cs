@@ -22,7 +22,7 @@ internal static class HealthCommand
     public const string OnlyAdmin =
         "The cluster has only one admin. If the password is lost, nobody can manage users, accept a restored store or set a new password. Create a second admin: user create --username NAME --role admin";
 
-    private static readonly int[] WarningDays = [7, 30, 60, 90];
+    private static readonly int[] WarningDays = [7, 30, 60, 90]; // Ascending.
 
     public static Command Create(CommandShell shell) =>
         shell.Define("health", "Show the health of each HSM, the certificates that expire soon, and recommendations", RunAsync);
@@ -32,12 +32,12 @@ internal static class HealthCommand
         var cluster = call.Cluster();
         var hsms = await EveryHsm.AskAsync(cluster, (hsm, _, cancel) => HsmHealth.AskAsync(hsm, cancel), EveryHsm.Within, call.Cancel);
         var answers = hsms.Select(hsm => hsm.Value).OfType<HsmHealth>().ToArray();
-        var answering = hsms.First(hsm => hsm.Value is not null).Address;
+        var answeringHsm = hsms.First(hsm => hsm.Value is not null).Address;
 
         // HSMs of older releases do not send their settings with their health. The first release never sends them.
         var settings = answers.Select(answer => answer.Settings).FirstOrDefault(sent => sent.Length > 0)
-            ?? await TryListAsync(cluster, answering, client => client.ListSettingsAsync(call.Cancel));
-        var users = await TryListAsync(cluster, answering, client => client.ListUsersAsync(call.Cancel));
+            ?? await TryListAsync(cluster, answeringHsm, client => client.ListSettingsAsync(call.Cancel));
+        var users = await TryListAsync(cluster, answeringHsm, client => client.ListUsersAsync(call.Cancel));
         var admins = users.Count(user => user.Role == (ulong)Role.Admin);
         string[] warnings = [.. hsms.SelectMany(hsm => Trouble(hsm, hsms.Count, settings)).Concat(OwnCertificates(cluster.Configuration)).Distinct()];
         var isDegraded = hsms.Any(hsm => hsm.Value is null or { IsStoreAway: true });
@@ -86,13 +86,13 @@ internal static class HealthCommand
         answers
             .SelectMany(answer => answer.Unerased)
             .Distinct()
-            .Select(lost =>
-                $"{lost.Hsm} was removed on {Day(DateTimeOffset.FromUnixTimeSeconds((long)lost.Removed))} while it did not answer, so it may still have the cluster's TLS key and the keys of that time. Destroy its disk. If somebody else may have it, generate new keys and replace the TLS key: cluster certificate request --next-key"
+            .Select(removed =>
+                $"{removed.Hsm} was removed on {Day(DateTimeOffset.FromUnixTimeSeconds((long)removed.Removed))} while it did not answer, so it may still have the cluster's TLS key and the keys of that time. Destroy its disk. If somebody else may have it, generate new keys and replace the TLS key: cluster certificate request --next-key"
             );
 
     private static IEnumerable<string> WarnOfEarlierGcmUse(HsmHealth[] answers) =>
         answers
-            .Where(answer => answer.EarlierGcm is { Complete: false } or { Keys: > 0 })
+            .Where(answer => answer.EarlierGcm is { Complete: false } or { Keys: > 0 }) // Still searching, or found keys.
             .Select(answer =>
                 answer.EarlierGcm!.Value.Complete
                     ? $"{answer.Health.Hsm}: an earlier release encrypted or wrapped by CKM_AES_GCM with {answer.EarlierGcm.Value.Keys} of the present keys, the last time on {Day(DateTimeOffset.FromUnixTimeSeconds((long)answer.EarlierGcm.Value.Last))}. If the program passed an IV of 12 zero bytes, as programs written for CloudHSM do, these messages can be compared and forged. The audit log does not record IVs, and knows nothing of uses before its first event. How to check and replace the keys: docs/reference/advisories.md"
@@ -170,11 +170,11 @@ internal static class HealthCommand
         }
     }
 
-    private static string Ends(string what, DateTimeOffset when)
+    private static string Ends(string certificate, DateTimeOffset expiry)
     {
-        var left = when - DateTimeOffset.UtcNow;
+        var left = expiry - DateTimeOffset.UtcNow;
         var withinDays = WarningDays.FirstOrDefault(days => left < TimeSpan.FromDays(days));
-        return left < TimeSpan.Zero ? $"{what} has ended on {Day(when)}" : $"{what} ends within {withinDays} days, on {Day(when)}";
+        return left < TimeSpan.Zero ? $"{certificate} has ended on {Day(expiry)}" : $"{certificate} ends within {withinDays} days, on {Day(expiry)}";
     }
 
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);

@@ -70,7 +70,7 @@ internal sealed record HsmHealth(
 
     public static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>Calls a function. Returns null if the HSM is of an older release that does not have it.</summary>
+    /// <summary>Returns null if the HSM refuses the request, as older releases do if they don't know it.</summary>
     public static async Task<TReply?> OptionalAsync<TRequest, TReply>(HsmClient client, TRequest request, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : struct, IWireFields<TReply>

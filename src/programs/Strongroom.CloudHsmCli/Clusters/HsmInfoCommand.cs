@@ -2,10 +2,7 @@ using System.Globalization;
 
 namespace Strongroom.CloudHsmCli.Clusters;
 
-/// <summary>
-/// cluster hsm-info: shows what each HSM reports about itself, in the format of CloudHSM's command, and also its address and how far it is
-/// behind. Needs no login.
-/// </summary>
+/// <summary>cluster hsm-info: shows each HSM as CloudHSM does, plus its address and lag. Needs no login.</summary>
 internal static class HsmInfoCommand
 {
     private const string FipsMode = "2 [FIPS mode with single factor authentication]";

@@ -42,7 +42,7 @@ internal static class ReplicateCommands
         var filter = KeyFilter.Parse(call.Need(Filter));
         var source = await call.LoggedInAsync();
         var key = await filter.FindOneAsync(await source.SessionAsync(call.Cancel), call.Cancel);
-        return await CopyAsync(call, source, new(key, Role: 0, User: ""), async (destination, handle) =>
+        return await CopyAsync(call, source, new SendReplicaRequest(key, Role: 0, User: ""), async (destination, handle) =>
             new JsonObject
             {
                 ["key"] = await KeyView.ReadAsync(await destination.SessionAsync(call.Cancel), handle, call.Cancel),
@@ -55,12 +55,12 @@ internal static class ReplicateCommands
     {
         var identity = Identity.Of(call.Need(Username), call.Need(Role));
         var source = await call.LoggedInAsync();
-        return await CopyAsync(call, source, new(Key: 0, (ulong)identity.Role, identity.Name), (_, _) =>
+        return await CopyAsync(call, source, new SendReplicaRequest(Key: 0, (ulong)identity.Role, identity.Name), (_, _) =>
             Task.FromResult(new JsonObject { ["user"] = identity.ToJson(), ["message"] = "Successfully replicated user" })
         );
     }
 
-    private static async Task<JsonNode> CopyAsync(Call call, ClusterLink source, SendReplicaRequest wanted, Func<ClusterLink, ulong, Task<JsonObject>> answer)
+    private static async Task<JsonNode> CopyAsync(Call call, ClusterLink source, SendReplicaRequest request, Func<ClusterLink, ulong, Task<JsonObject>> report)
     {
         if (call.Get(DestinationApproval) is not null)
         {
@@ -69,19 +69,22 @@ internal static class ReplicateCommands
             );
         }
 
-        var path = call.Need(Destination);
-        string? Inherited(string name) => call.Shell.Variable(OfDestination + name) ?? call.Shell.Variable(name);
-        string? DestinationVariable(string name) => name == CliConfiguration.Variable ? path : Inherited(name);
+        var destinationConfig = call.Need(Destination);
+
+        // The destination has its own configuration file, and DESTINATION_NAME overrides the variable NAME.
+        string? DestinationVariable(string name) =>
+            name == CliConfiguration.Variable ? destinationConfig : call.Shell.Variable(OfDestination + name) ?? call.Shell.Variable(name);
+
         await using var destinationShell = new CommandShell(call.Prompt, call.Shell.Output, DestinationVariable);
 
         var destination = await destinationShell.LoggedInAsync(id: null, call.Cancel);
         await ApprovalFile.ShowAsync(call, Approval);
-        var sent = await ExplainAsync("source", source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(wanted, call.Cancel));
+        var sent = await ExplainAsync("source", source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(request, call.Cancel));
         var received = await ExplainAsync(
             "destination",
             destination.Client.CallAsync<ReceiveReplicaRequest, ReceiveReplicaReply>(new(sent.Path, sent.Content), call.Cancel)
         );
-        return await answer(destination, received.Key);
+        return await report(destination, received.Key);
     }
 
     // Adds to a refusal which cluster waits for approvals. The HSM's text can't say it, because both have the same id.

@@ -77,12 +77,13 @@ internal static class SettingCommand
         var cluster = await call.LoggedInAsync();
         if (changes.Contains(new("require-fips-provider", "on")))
         {
-            await RequireProvidersAsync(cluster, call.Cancel);
+            const string Remedy = "Every HSM must run with a FIPS provider: docs/security/fips.md";
+            await RequireNoObjectionAsync(cluster, CheckFipsProviderAsync, Remedy, call.Cancel);
         }
 
         if (changes.Contains(new("local-socket", "off")))
         {
-            await RequireKnownAsync(cluster, "local-socket", call.Cancel);
+            await RequireNoObjectionAsync(cluster, CheckLocalSocketAsync, "Upgrade and start every HSM.", call.Cancel);
         }
 
         await ApprovalFile.ShowAsync(call);
@@ -90,37 +91,30 @@ internal static class SettingCommand
         return await DescribeAsync(cluster, call.Cancel);
     }
 
-    // Refuses require-fips-provider if an HSM has none and would stop. HSMs before release 0.10 don't check this.
-    private static async Task RequireProvidersAsync(ClusterLink cluster, CancellationToken cancel)
+    // Objects if require-fips-provider would stop the HSM. HSMs before release 0.10 don't check this themselves.
+    private static Task<string> CheckFipsProviderAsync(HsmClient hsm, GetClusterInfoReply info, CancellationToken cancel) =>
+        Task.FromResult(info is { Mode: "FIPS", FipsProvider: false } ? "has no FIPS provider" : "");
+
+    // Objects if the HSM does not know the setting local-socket, because it would then stop.
+    // The record format does not show this: some HSMs with format 10 lack the setting.
+    private static async Task<string> CheckLocalSocketAsync(HsmClient hsm, GetClusterInfoReply info, CancellationToken cancel)
     {
-        var hsms = await EveryHsm.AskAsync(
-            cluster,
-            (_, info, _) => Task.FromResult(info is { Mode: "FIPS", FipsProvider: false } ? "has no FIPS provider" : ""),
-            EveryHsm.Within,
-            cancel
-        );
-        RefuseObstacle(hsms, "Every HSM must run with a FIPS provider: docs/security/fips.md");
+        var settings = await hsm.ListSettingsAsync(cancel);
+        return settings.Any(setting => setting.Name == "local-socket") ? "" : "does not know local-socket";
     }
 
-    // Refuses a setting that an HSM does not know, because that HSM would stop.
-    // The record format does not show this: some HSMs with format 10 lack local-socket.
-    private static async Task RequireKnownAsync(ClusterLink cluster, string name, CancellationToken cancel)
+    // Refuses the change if an HSM objects or does not answer. `check` returns the objection, or "" for none.
+    private static async Task RequireNoObjectionAsync(
+        ClusterLink cluster,
+        Func<HsmClient, GetClusterInfoReply, CancellationToken, Task<string>> check,
+        string remedy,
+        CancellationToken cancel
+    )
     {
-        var hsms = await EveryHsm.AskAsync(
-            cluster,
-            async (hsm, _, within) => (await hsm.ListSettingsAsync(within)).Any(setting => setting.Name == name) ? "" : $"does not know {name}",
-            EveryHsm.Within,
-            cancel
-        );
-        RefuseObstacle(hsms, "Upgrade and start every HSM.");
-    }
-
-    // Each answer is an HSM's reason against the change: empty if it has none, null if the HSM does not answer.
-    private static void RefuseObstacle(IEnumerable<HsmAnswer<string>> hsms, string remedy)
-    {
-        if (hsms.FirstOrDefault(hsm => hsm.Value is not "") is { } obstacle)
+        var hsms = await EveryHsm.AskAsync(cluster, check, EveryHsm.Within, cancel);
+        if (hsms.FirstOrDefault(hsm => hsm.Value is not "") is { } objector)
         {
-            throw new CommandRefusedException($"{obstacle.Name} {obstacle.Value ?? "does not answer"}, so nothing was changed. {remedy}");
+            throw new CommandRefusedException($"{objector.Name} {objector.Value ?? "does not answer"}, so nothing was changed. {remedy}");
         }
     }
 

@@ -1,9 +1,6 @@
 namespace Strongroom.CloudHsmCli.Clusters;
 
-/// <summary>
-/// Shows the progress of a rolling upgrade. While an HSM runs an older program than the others, the cluster does not write records in the
-/// newest format.
-/// </summary>
+/// <summary>Reports on a rolling upgrade. The cluster writes the newest format only when all HSMs read it.</summary>
 internal static class UpgradeProgress
 {
     /// <summary>Returns a sentence for each HSM that still has to be upgraded.</summary>
@@ -17,7 +14,7 @@ internal static class UpgradeProgress
             );
     }
 
-    // HSMs of the first release do not report which format they can read.
+    // Orders HSMs by the newest record format that they read (0 in the first release), then by version.
     private static (ulong ReadForm, Version Version) ProgramOf(HsmHealth answer) =>
         (answer.ReadForm, Version.TryParse(answer.Health.Version, out var version) ? version : new Version(0, 0));
 }

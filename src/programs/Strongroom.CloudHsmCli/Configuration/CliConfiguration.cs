@@ -82,7 +82,7 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         return named ?? throw new CommandRefusedException($"{path} has no cluster {id}");
     }
 
-    // Reads a cluster. If it has a learned_file, the keys and HSMs that programs have stored there are used.
+    // Reads a cluster. Its learned_file, where clients store newer key pins and HSMs, overrides the configured ones.
     private static ClusterConfiguration ReadFollowed(string path, JsonNode entry)
     {
         var configured = Read(entry);
@@ -91,13 +91,13 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
             return configured;
         }
 
-        var facts = followed.Read();
+        var learned = followed.Read();
         return configured with
         {
             Followed = followed,
-            KeySha256 = facts.Key,
-            NextKeySha256 = facts.NextKey,
-            Hsms = [.. facts.Hsms.Select(hsm => new HostAndPort(hsm.Host, hsm.Port))],
+            KeySha256 = learned.Key,
+            NextKeySha256 = learned.NextKey,
+            Hsms = [.. learned.Hsms.Select(hsm => new HostAndPort(hsm.Host, hsm.Port))],
         };
     }
 
@@ -130,11 +130,11 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         return [.. entries.Where(hsm => (bool?)hsm["enable"] ?? true).Select(hsm => ReadAddress(hsm, hostMember))];
     }
 
-    private static HostAndPort ReadAddress(JsonNode hsm, string name) =>
+    private static HostAndPort ReadAddress(JsonNode hsm, string hostMember) =>
         Port(hsm["port"]) switch
         {
-            null or 0 => new(Text(hsm, name), HostAndPort.DefaultPort),
-            int port and > 0 and <= ushort.MaxValue => new(Text(hsm, name), port),
+            null or 0 => new(Text(hsm, hostMember), HostAndPort.DefaultPort),
+            int port and > 0 and <= ushort.MaxValue => new(Text(hsm, hostMember), port),
             int port => throw new JsonException($"the port {port} is not between 1 and {ushort.MaxValue}"),
         };
 

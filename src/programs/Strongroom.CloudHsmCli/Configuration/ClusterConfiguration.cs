@@ -52,8 +52,8 @@ internal sealed record ClusterConfiguration(string? ClusterId, string CaFile, st
                 WindowsDataFolder.Check(CaFile);
             }
 
-            var trust = Followed?.Trust
-                ?? (KeySha256 is null ? ClusterTrust.FromFile(CaFile, clusterKeySha256: null) : ClusterTrust.FromFile(CaFile, KeySha256, NextKeySha256));
+            var trust = Followed?.Trust;
+            trust ??= KeySha256 is null ? ClusterTrust.FromFile(CaFile, clusterKeySha256: null) : ClusterTrust.FromFile(CaFile, KeySha256, NextKeySha256);
             return IgnoresDates ? trust.IgnoringDates() : trust;
         }
         catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)

@@ -23,7 +23,11 @@ internal static class ClusterDirectory
     {
         region ??= Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION") ?? "us-east-1";
         var ignoresVariables = string.Equals(Variable("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"), "true", StringComparison.OrdinalIgnoreCase);
-        endpoint ??= ignoresVariables ? null : Variable("AWS_ENDPOINT_URL_CLOUDHSM_V2") ?? Variable("AWS_ENDPOINT_URL");
+        if (!ignoresVariables)
+        {
+            endpoint ??= Variable("AWS_ENDPOINT_URL_CLOUDHSM_V2") ?? Variable("AWS_ENDPOINT_URL");
+        }
+
         if (!Uri.TryCreate(endpoint ?? $"https://cloudhsmv2.{region}.amazonaws.com", UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
         {
             throw new CommandRefusedException(
@@ -75,13 +79,9 @@ internal static class ClusterDirectory
     {
         var cluster = answer?["Clusters"]?.AsArray().FirstOrDefault(entry => (string?)entry?["ClusterId"] == clusterId)
             ?? throw new CommandRefusedException($"The CloudHSM API knows no cluster {clusterId}");
-        HostAndPort[] addresses =
-        [
-            .. (cluster["Hsms"]?.AsArray() ?? [])
-                .Select(hsm => (string?)hsm?["EniIp"])
-                .OfType<string>()
-                .Select(ip => new HostAndPort(ip, HostAndPort.DefaultPort)),
-        ];
+        var hsms = cluster["Hsms"]?.AsArray() ?? [];
+        var ips = hsms.Select(hsm => (string?)hsm?["EniIp"]).OfType<string>();
+        var addresses = ips.Select(ip => new HostAndPort(ip, HostAndPort.DefaultPort)).ToArray();
         return addresses.Length > 0 ? addresses : throw new CommandRefusedException($"{clusterId} has no HSM with an address");
     }
 

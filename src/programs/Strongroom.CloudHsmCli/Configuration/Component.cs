@@ -16,7 +16,6 @@ internal sealed record Component(string Name, string DefaultLogType, string Vari
     /// <summary>The OpenSSL provider. Like CloudHSM's provider, it logs to standard error.</summary>
     public static Component OpenSslProvider { get; } = new("openssl-provider", "term");
 
-    /// <summary>The JCE provider for Java.</summary>
     public static Component Jce { get; } = new("jce", "file");
 
     /// <summary>The key storage provider for Windows.</summary>

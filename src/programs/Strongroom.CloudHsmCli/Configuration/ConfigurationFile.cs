@@ -67,8 +67,8 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
     public void Remove(JsonObject cluster) => Entries.Remove(Entries.OfType<JsonObject>().First(entry => ClusterIn(entry) == cluster));
 
     /// <summary>
-    /// Changes the log settings in the section "logging", and adds the defaults if it is missing. The file that DIR/env
-    /// names has the library's section "log" instead. That section is converted only when a setting changes.
+    /// Changes the section "logging", and creates it with defaults if it is missing. A file in the PKCS#11 library's
+    /// format has the section "log" instead, which is converted to "logging" only when a setting changes.
     /// </summary>
     public void ChangeLog(Component component, IReadOnlyDictionary<string, string> changes)
     {
@@ -105,5 +105,6 @@ internal sealed class ConfigurationFile(string path, JsonObject document, bool i
         DurableFile.Replace(path, Encoding.UTF8.GetBytes(Envelope.Text(document) + "\n"), mode: null);
     }
 
+    // CloudHSM's format nests the cluster in the entry. In the PKCS#11 library's format, the entry is the cluster.
     private static JsonObject ClusterIn(JsonObject entry) => entry["cluster"] as JsonObject ?? entry;
 }

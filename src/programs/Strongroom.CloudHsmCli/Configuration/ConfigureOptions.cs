@@ -66,7 +66,7 @@ internal static class ConfigureOptions
     );
 
     public static IReadOnlyList<ConfigureSwitch> Switches(Component component) =>
-        [.. ConfigureSwitch.All.Where(pair => pair.OnlyFor is null || pair.OnlyFor.Contains(component))];
+        [.. ConfigureSwitch.All.Where(toggle => toggle.OnlyFor is null || toggle.OnlyFor.Contains(component))];
 
     public static IEnumerable<Option> OfCluster(Component component) =>
         [
@@ -80,7 +80,7 @@ internal static class ConfigureOptions
             ClientKey,
             RetryMode,
             .. component == Component.Pkcs11 ? [KeyTypes] : Array.Empty<Option>(),
-            .. Switches(component).SelectMany(pair => pair.Options),
+            .. Switches(component).SelectMany(toggle => toggle.Options),
         ];
 
     public static IEnumerable<Option> OfLog => [LogFile, LogLevel, LogType, LogRotation];

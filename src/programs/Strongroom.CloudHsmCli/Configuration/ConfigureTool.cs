@@ -59,20 +59,20 @@ internal static class ConfigureTool
             return await ChangeSettingsAsync(component, parsed, file, cancel);
         }
 
-        var found = await ConfiguredCluster.FindAsync(parsed, file.Find(clusterId) ?? file.Find(clusterId: null), cancel);
-        var cluster = file.Find(found.Id);
+        var probed = await ConfiguredCluster.FindAsync(parsed, file.Find(clusterId) ?? file.Find(clusterId: null), cancel);
+        var cluster = file.Find(probed.Id);
         if (cluster is null && file.Clusters.Count > 1)
         {
             throw new CommandRefusedException(
-                $"{file.FullName} has {file.Clusters.Count} clusters and {found.Id} is not one of them. Add it with: {component.Tool} add-cluster --cluster-id {found.Id}"
+                $"{file.FullName} has {file.Clusters.Count} clusters and {probed.Id} is not one of them. Add it with: {component.Tool} add-cluster --cluster-id {probed.Id}"
             );
         }
 
         if (cluster is null && file.Clusters is [var only])
         {
-            if (found.CanBe(only))
+            if (probed.CanBe(only))
             {
-                cluster = only;
+                cluster = only; // Keeps the settings of an entry that only lacked the cluster's id.
             }
             else
             {
@@ -80,9 +80,9 @@ internal static class ConfigureTool
             }
         }
 
-        found.WriteTo(cluster ?? file.Add(found.Id), component, parsed);
+        probed.WriteTo(cluster ?? file.Add(probed.Id), component, parsed);
         file.ChangeLog(component, ConfigureOptions.LogChanges(parsed));
-        return Save(file, found, cancel);
+        return Save(file, probed, cancel);
     }
 
     private static async Task<int> AddAsync(Component component, ParseResult parsed, CancellationToken cancel)
@@ -93,11 +93,11 @@ internal static class ConfigureTool
             throw new CommandRefusedException("Name the cluster: --cluster-id ID, with -a ADDRESS if the CloudHSM API does not know it");
         }
 
-        var existing = parsed.GetValue(ConfigureOptions.ClusterId) is { } wanted ? file.Find(wanted) : null;
-        var found = await ConfiguredCluster.FindAsync(parsed, existing, cancel);
-        found.WriteTo(file.Find(found.Id) ?? file.Add(found.Id), component, parsed);
+        var existing = parsed.GetValue(ConfigureOptions.ClusterId) is { } clusterId ? file.Find(clusterId) : null;
+        var probed = await ConfiguredCluster.FindAsync(parsed, existing, cancel);
+        probed.WriteTo(file.Find(probed.Id) ?? file.Add(probed.Id), component, parsed);
         file.ChangeLog(component, new Dictionary<string, string>());
-        return Save(file, found, cancel);
+        return Save(file, probed, cancel);
     }
 
     private static int Remove(Component component, ParseResult parsed, CancellationToken cancel)
@@ -127,8 +127,8 @@ internal static class ConfigureTool
 
     private static ConfigurationFile Open(Component component, ParseResult parsed)
     {
-        var named = Environment.GetEnvironmentVariable(component.Variable) is { Length: > 0 } variable ? variable : component.DefaultPath;
-        var path = Path.GetFullPath(parsed.GetValue(ConfigureOptions.File) ?? named);
+        var defaultPath = Environment.GetEnvironmentVariable(component.Variable) is { Length: > 0 } variable ? variable : component.DefaultPath;
+        var path = Path.GetFullPath(parsed.GetValue(ConfigureOptions.File) ?? defaultPath);
         if (OperatingSystem.IsWindows())
         {
             WindowsDataFolder.Prepare(path);
@@ -137,8 +137,8 @@ internal static class ConfigureTool
         return ConfigurationFile.Open(path);
     }
 
-    private static int Save(ConfigurationFile file, ConfiguredCluster found, CancellationToken cancel) =>
-        Save(file, $"Wrote {file.FullName}: {found.Id}, key SHA-256 {found.KeySha256}", cancel);
+    private static int Save(ConfigurationFile file, ConfiguredCluster cluster, CancellationToken cancel) =>
+        Save(file, $"Wrote {file.FullName}: {cluster.Id}, key SHA-256 {cluster.KeySha256}", cancel);
 
     // Returns the exit status.
     private static int Save(ConfigurationFile file, string report, CancellationToken cancel)

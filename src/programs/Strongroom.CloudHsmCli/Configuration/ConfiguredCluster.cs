@@ -13,7 +13,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
     public static bool IsAddressed(ParseResult parsed) =>
         parsed.GetValue(ConfigureOptions.Addresses) is { Length: > 0 } || parsed.GetValue(ConfigureOptions.ClusterId) is not null;
 
-    /// <summary>Asks the HSMs that the options describe.</summary>
+    /// <summary>Connects to the HSMs in the options, and reads the cluster's id, key and other HSMs.</summary>
     /// <param name="configured">Supplies the CA and client certificate if the options have none. May be null.</param>
     /// <exception cref="CommandRefusedException">The HSM belongs to another cluster than the one in the options.</exception>
     public static async Task<ConfiguredCluster> FindAsync(ParseResult parsed, JsonObject? configured, CancellationToken cancel)
@@ -26,14 +26,14 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
             parsed.GetValue(ConfigureOptions.CaFile) ?? (string?)configured?["hsm_ca_file"] ?? (string?)configured?["ca_file"] ?? DefaultPaths.CustomerCa
         );
         var trust = new ClusterConfiguration(ClusterId: null, caFile, KeySha256: null, addresses).Trust();
-        var client = ClientCertificate(parsed, configured);
-        var probe = await ProbeAsync(addresses, trust, client, cancel);
+        var clientCertificate = ClientCertificate(parsed, configured);
+        var probe = await ProbeAsync(addresses, trust, clientCertificate, cancel);
         if (clusterId is not null && clusterId != probe.ClusterId)
         {
             throw new CommandRefusedException($"The HSM serves {probe.ClusterId}, not {clusterId}");
         }
 
-        var others = await FindOthersAsync(addresses, trust, client, cancel);
+        var others = await FindOthersAsync(addresses, trust, clientCertificate, cancel);
         return new ConfiguredCluster(probe.ClusterId, probe.KeySha256, caFile, [.. addresses, .. others]);
     }
 
@@ -53,8 +53,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         cluster["cluster_id"] = Id;
         ConfiguredKeys.Pin(cluster, KeySha256);
 
-        // There are two formats. In the file that DIR/env names, the cluster's object is an element of the array itself. In CloudHSM's
-        // format, the element contains the cluster's object.
+        // Only the PKCS#11 library's format has the cluster directly in the array. CloudHSM's format nests it.
         if (cluster.Parent is JsonArray)
         {
             cluster["ca_file"] = CaFile;
@@ -106,8 +105,8 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
             throw new CommandRefusedException($"{ConfigureOptions.ClientCertificate.Name} and {ConfigureOptions.ClientKey.Name} go together");
         }
 
-        SetFile(ConfigureOptions.ClientCertificate, "client_cert_path", otherName: "client_cert_hsm_tls_path");
-        SetFile(ConfigureOptions.ClientKey, "client_key_path", otherName: "client_key_hsm_tls_path");
+        SetFile(ConfigureOptions.ClientCertificate, "client_cert_path", replaces: "client_cert_hsm_tls_path");
+        SetFile(ConfigureOptions.ClientKey, "client_key_path", replaces: "client_key_hsm_tls_path");
 
         if (parsed.GetValue(ConfigureOptions.NextKey) is { } next)
         {
@@ -120,9 +119,9 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
             cluster["options"] = options;
         }
 
-        foreach (var pair in ConfigureOptions.Switches(component))
+        foreach (var toggle in ConfigureOptions.Switches(component))
         {
-            pair.Apply(parsed, options);
+            toggle.Apply(parsed, options);
         }
 
         if (parsed.GetValue(ConfigureOptions.RetryMode) is { } mode)
@@ -139,12 +138,12 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
             }
         }
 
-        void SetFile(Option<string?> option, string setting, string otherName)
+        void SetFile(Option<string?> option, string setting, string replaces)
         {
             if (parsed.GetValue(option) is { } path)
             {
                 cluster[setting] = File.Exists(path) ? Path.GetFullPath(path) : throw new CommandRefusedException($"{option.Name}: there is no file {path}");
-                cluster.Remove(otherName);
+                cluster.Remove(replaces);
             }
         }
     }
@@ -184,8 +183,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         throw lastFailure ?? (Exception)new CommandRefusedException("The cluster has no HSM whose key could be read");
     }
 
-    // Returns the cluster's other HSMs. A program learns them only after it has reached one HSM. So the file names
-    // them all, and programs can start while the given ones are down.
+    // Returns the cluster's other HSMs. The file lists them too, so that programs start while the given HSMs are down.
     private static async Task<HostAndPort[]> FindOthersAsync(
         HostAndPort[] addresses,
         ClusterTrust trust,
@@ -205,9 +203,8 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
                 Application = "configure",
             }
         );
-        var members = (await cluster.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel))
-            .Hsms.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port))
-            .ToArray();
+        var reply = await cluster.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel);
+        var members = reply.Hsms.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port)).ToArray();
 
         // If no member has a given address, the clients come through a tunnel or NAT, and may not reach the members' own addresses.
         return members.Intersect(given).Any()

@@ -4,7 +4,6 @@ using System.Net.Sockets;
 namespace Strongroom.CloudHsmCli.Configuration;
 
 /// <summary>The address of an HSM.</summary>
-/// <param name="Port">The port, 2223 by default.</param>
 internal sealed record HostAndPort(string Host, int Port)
 {
     public const int DefaultPort = 2223;

@@ -6,9 +6,8 @@ namespace Strongroom.CloudHsmCli.Configuration;
 internal sealed record MtlsFiles(string Certificate, string? Key)
 {
     /// <summary>
-    /// The names of the settings for these files. The first pair are CloudHSM's names for them. In CloudHSM, the second pair are for a
-    /// second TLS connection in front of its HSMs, which does not exist here. configure-cli stores the files under the second pair of
-    /// names.
+    /// The names of the settings for these files. CloudHSM uses the first pair for mTLS, and the second pair for
+    /// another TLS connection that does not exist here. Both pairs work here, and configure-cli writes the second.
     /// </summary>
     public static IReadOnlyList<(string Certificate, string Key)> Settings { get; } =
     [("client_cert_hsm_tls_path", "client_key_hsm_tls_path"), ("client_cert_path", "client_key_path")];

@@ -82,7 +82,7 @@ internal static class WindowsDataFolder
         }
     }
 
-    // Returns an owner, or a user with one of the rights, who is not the caller, SYSTEM or the group of administrators.
+    // Returns the owner or a user with one of the rights, except the caller, SYSTEM and administrators. Else null.
     private static SecurityIdentifier? OtherUser(FileSystemInfo entry, FileSystemRights rights)
     {
         using var identity = WindowsIdentity.GetCurrent();

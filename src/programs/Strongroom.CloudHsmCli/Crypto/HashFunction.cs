@@ -44,7 +44,7 @@ internal sealed record HashFunction(string Name, ulong Mechanism, ulong Mgf, int
     private async Task<byte[]> ComputeRemotelyAsync(Stream data, HsmSession session, HsmClient client, CancellationToken cancel)
     {
         const ulong use = (ulong)Use.Digest;
-        await client.CallAsync<BeginRequest, BeginReply>(new(session.Id, use, Mechanisms.Plain(Mechanism), 0), cancel);
+        await client.CallAsync<BeginRequest, BeginReply>(new(session.Id, use, Mechanisms.Plain(Mechanism), Key: 0), cancel);
         var buffer = new byte[Chunk];
         int read;
         while ((read = await data.ReadAsync(buffer, cancel)) > 0)

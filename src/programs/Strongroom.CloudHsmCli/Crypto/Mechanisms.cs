@@ -10,12 +10,12 @@ internal static class Mechanisms
 
     public static WireMechanism Plain(ulong number) => new(number, (ulong)Shape.None);
 
-    public static WireMechanism Pss(ulong hash, ulong mgf, ulong saltBytes) => new(Ckm.RsaPkcsPss, (ulong)Shape.Pss, null, Aad: null, saltBytes, hash, mgf);
+    public static WireMechanism Pss(ulong hash, ulong mgf, ulong saltBytes) => new(Ckm.RsaPkcsPss, (ulong)Shape.Pss, Bits: saltBytes, Hash: hash, Mgf: mgf);
 
     /// <summary>Returns ECDH with the key derivation function of X9.63 and SHA-256.</summary>
     /// <param name="point">The other party's public key, uncompressed.</param>
     public static WireMechanism EcdhX963Sha256(byte[] point, byte[] sharedInfo) =>
-        new(Ckm.Ecdh1Derive, (ulong)Shape.Ecdh, point, sharedInfo, Bits: null, Ckd.Sha256Kdf);
+        new(Ckm.Ecdh1Derive, (ulong)Shape.Ecdh, Iv: point, Aad: sharedInfo, Hash: Ckd.Sha256Kdf);
 
     /// <summary>Returns ML-DSA without a context.</summary>
     public static WireMechanism MlDsa() => new(Ckm.MlDsa, (ulong)Shape.SignContext);
@@ -32,7 +32,7 @@ internal static class Mechanisms
     public static WireMechanism Gcm(byte[]? aad, ulong tagBits) => new(Ckm.CloudhsmAesGcm, (ulong)Shape.Gcm, null, aad, tagBits);
 
     /// <summary>Returns RSAES-OAEP without a label.</summary>
-    public static WireMechanism Oaep(ulong hash, ulong mgf) => new(Ckm.RsaPkcsOaep, (ulong)Shape.Oaep, null, Aad: null, Bits: null, hash, mgf);
+    public static WireMechanism Oaep(ulong hash, ulong mgf) => new(Ckm.RsaPkcsOaep, (ulong)Shape.Oaep, Hash: hash, Mgf: mgf);
 
     /// <summary>Returns RSA-OAEP with AES key wrap: RSA-OAEP encrypts a temporary AES-256 key, which wraps the key.</summary>
     public static WireMechanism RsaAes(ulong hash, ulong mgf) => new(Ckm.RsaAesKeyWrap, (ulong)Shape.RsaAesWrap, null, Aad: null, TemporaryKeyBits, hash, mgf);

@@ -7,14 +7,9 @@ namespace Strongroom.CloudHsmCli.Crypto;
 internal static class SignCommand
 {
     public static IEnumerable<Command> CreateAll(CommandShell shell) =>
-        SignatureAlgorithm.All.Select(algorithm =>
-            shell.Define(
-                algorithm.Name,
-                algorithm.Description,
-                call => RunAsync(call, algorithm),
-                [.. SignatureInput.Options, ApprovalFile.Option, .. algorithm.Options]
-            )
-        );
+        from algorithm in SignatureAlgorithm.All
+        let options = (Option[])[.. SignatureInput.Options, ApprovalFile.Option, .. algorithm.Options]
+        select shell.Define(algorithm.Name, algorithm.Description, call => RunAsync(call, algorithm), options);
 
     private static async Task<JsonNode> RunAsync(Call call, SignatureAlgorithm algorithm)
     {

@@ -15,12 +15,14 @@ internal static class SignatureInput
         var filter = KeyFilter.Parse(call.Need(KeyFilterOption));
         var plan = algorithm.Plan(call);
         var needsHashing = plan.Hash is not null && !plan.IsDigest;
-        var readyInput = needsHashing ? null : plan.Check(Data.Read(call));
+
+        // Open the input before the login, but hash it afterwards: the HSM computes hashes that .NET lacks.
+        var unhashedInput = needsHashing ? null : plan.Check(Data.Read(call));
         using var toHash = needsHashing ? Data.Open(call) : Stream.Null;
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);
         var key = await filter.FindOneAsync(session, call.Cancel);
-        var input = readyInput ?? await plan.Hash!.ComputeAsync(toHash, session, cluster.Client, call.Cancel);
+        var input = unhashedInput ?? await plan.Hash!.ComputeAsync(toHash, session, cluster.Client, call.Cancel);
         return (session, key, plan.Mechanism, [.. plan.Prefix, .. input]);
     }
 }

@@ -6,14 +6,9 @@ internal static class VerifyCommand
     private static readonly BinaryInput Signature = new("--signature", "the signature");
 
     public static IEnumerable<Command> CreateAll(CommandShell shell) =>
-        SignatureAlgorithm.All.Select(algorithm =>
-            shell.Define(
-                algorithm.Name,
-                algorithm.Description,
-                call => RunAsync(call, algorithm),
-                [.. SignatureInput.Options, .. Signature.Options, .. algorithm.Options]
-            )
-        );
+        from algorithm in SignatureAlgorithm.All
+        let options = (Option[])[.. SignatureInput.Options, .. Signature.Options, .. algorithm.Options]
+        select shell.Define(algorithm.Name, algorithm.Description, call => RunAsync(call, algorithm), options);
 
     private static async Task<JsonNode> RunAsync(Call call, SignatureAlgorithm algorithm)
     {

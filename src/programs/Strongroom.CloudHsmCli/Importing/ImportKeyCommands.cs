@@ -87,7 +87,7 @@ internal static class ImportKeyCommands
     {
         var kind = call.Need(SecretClass);
         var notes = RawKeyFile.Check(path, file, kind, call.Get(KeepText));
-        return new(Cko.SecretKey, SecretClasses[kind].Number, [.. file]) { Notes = notes };
+        return new ClearKey(Cko.SecretKey, SecretClasses[kind].Number, [.. file]) { Notes = notes };
     }
 
     private static async Task<JsonNode> RunAsync(Call call, Func<Call, string, byte[], ClearKey> read)
@@ -125,6 +125,9 @@ internal static class ImportKeyCommands
         return answer;
     }
 
-    private static ImportTemplate TemplateOf(Call call, Func<string, bool, AttributeList> defaults, string label, Option<string[]> given) =>
-        new(new AttributeList().Set(Cka.Label, label).Set(call.Get(given) ?? []).ToArray(), defaults(label, call.Get(NewKey.Session)).ToArray());
+    private static ImportTemplate TemplateOf(Call call, Func<string, bool, AttributeList> defaults, string label, Option<string[]> attributes)
+    {
+        var requested = new AttributeList().Set(Cka.Label, label).Set(call.Get(attributes) ?? []);
+        return new ImportTemplate(requested.ToArray(), defaults(label, call.Get(NewKey.Session)).ToArray());
+    }
 }

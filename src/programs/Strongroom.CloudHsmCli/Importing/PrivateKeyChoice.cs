@@ -33,6 +33,7 @@ internal static class PrivateKeyChoice
             : throw new KeyFileException($"{path}: {failure}");
     }
 
+    // Returns the reason and the remedy. This program's prompts say "password", so the message does too.
     private static string ReasonOf(SkippedEntry entry) =>
         string.Join(' ', [entry.Reason.Replace("passphrase", "password", StringComparison.Ordinal), .. entry.Remedy]);
 }

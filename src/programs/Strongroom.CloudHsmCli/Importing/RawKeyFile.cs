@@ -18,31 +18,31 @@ internal static class RawKeyFile
     private static readonly SearchValues<byte> Base64Digits = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/-_"u8);
     private static readonly Dictionary<string, int[]> Lengths = new() { ["aes"] = [16, 24, 32], ["des3"] = [24] };
 
+    /// <summary>Checks that the file can be a key of this kind. Returns a note for the user if it is text.</summary>
     /// <param name="keepsText">Whether the user has said that the text itself is the key.</param>
-    /// <returns>Notes for the user.</returns>
     /// <exception cref="CommandRefusedException">The file can't be such a key.</exception>
     public static string[] Check(string path, ReadOnlySpan<byte> file, string kind, bool keepsText = false)
     {
-        var saved = SavedText.ToUtf8(file);
-        using var clearedOnExit = new ClearedBytes(saved);
+        var asUtf8 = SavedText.ToUtf8(file);
+        using var clearedOnExit = new ClearedBytes(asUtf8);
 
         // A generic secret can have any bytes and any length.
         if (Lengths.TryGetValue(kind, out var lengths))
         {
             if (!keepsText)
             {
-                RefuseEncodedKey(path, file.Length, saved, lengths);
+                RefuseEncodedKey(path, file.Length, asUtf8, lengths);
             }
 
             RequireLength(path, file.Length, kind, lengths);
         }
 
-        if (!IsText(file.TrimEnd((byte)0), saved.AsSpan().TrimEnd((byte)0)))
+        if (!IsText(file.TrimEnd((byte)0), asUtf8.AsSpan().TrimEnd((byte)0)))
         {
             return [];
         }
 
-        var lineEnd = saved is [.., (byte)'\n' or (byte)'\r'] ? ", including its line end" : "";
+        var lineEnd = asUtf8 is [.., (byte)'\n' or (byte)'\r'] ? ", including its line end" : "";
         return
         [
             $"{path} is text, and was not decoded: the key is all its {file.Length} bytes{lineEnd}. If the text encodes the key, delete this key and import the decoded bytes",
@@ -50,13 +50,13 @@ internal static class RawKeyFile
     }
 
     // Refuses a key in hexadecimal or Base64. A random key practically never consists only of those characters.
-    private static void RefuseEncodedKey(string path, int size, ReadOnlySpan<byte> saved, int[] lengths)
+    private static void RefuseEncodedKey(string path, int fileSize, ReadOnlySpan<byte> asUtf8, int[] lengths)
     {
-        var text = saved.TrimEnd((byte)0).Trim(" \t\r\n\"'"u8);
+        var text = asUtf8.TrimEnd((byte)0).Trim(" \t\r\n\"'"u8);
         if (text.Length >= MinKeySize && !text.ContainsAnyExcept(Hexadecimal))
         {
             // xxd can't read UTF-16 or a byte-order mark, so tr must strip those first.
-            var isPlainUtf8 = saved.Length == size;
+            var isPlainUtf8 = asUtf8.Length == fileSize;
             var decoder = isPlainUtf8 ? $"xxd -r -p {path}" : $"tr -cd 0-9a-fA-F < {path} | xxd -r -p";
             throw Refusal("hexadecimal digits", decoder);
         }
@@ -69,8 +69,8 @@ internal static class RawKeyFile
 
         CommandRefusedException Refusal(string form, string decoder)
         {
-            var otherwise = lengths.Contains(size) ? $" (or add {KeepText} if your program uses the text as its key)" : "";
-            return new($"{path} has {size} bytes, which are {form} and not the key itself. Convert it with: {decoder} > KEY.bin{otherwise}");
+            var keepTextHint = lengths.Contains(fileSize) ? $" (or add {KeepText} if your program uses the text as its key)" : "";
+            return new($"{path} has {fileSize} bytes, which are {form} and not the key itself. Convert it with: {decoder} > KEY.bin{keepTextHint}");
         }
     }
 
@@ -84,7 +84,7 @@ internal static class RawKeyFile
     }
 
     // Random bytes are often valid Latin-1 and nearly always valid UTF-16, so these encodings need more evidence than UTF-8.
-    private static bool IsText(ReadOnlySpan<byte> file, ReadOnlySpan<byte> saved)
+    private static bool IsText(ReadOnlySpan<byte> file, ReadOnlySpan<byte> asUtf8)
     {
         var hasUtf16Mark = file is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..];
         if (!hasUtf16Mark && IsPrintable(file) && (Utf8.IsValid(file) || IsLatin1(file)))
@@ -93,9 +93,9 @@ internal static class RawKeyFile
         }
 
         // In UTF-8, the letters of the alphabets from Latin to Arabic have only bytes below 0xE0.
-        var isAlphabetic = hasUtf16Mark && CountFrom(0xE0, saved) == 0;
-        var isMostlyAscii = CountFrom(0x80, saved) <= saved.Length / 2;
-        return IsPrintable(saved) && Utf8.IsValid(saved) && (isAlphabetic || isMostlyAscii);
+        var isAlphabetic = hasUtf16Mark && CountFrom(0xE0, asUtf8) == 0;
+        var isMostlyAscii = CountFrom(0x80, asUtf8) <= asUtf8.Length / 2;
+        return IsPrintable(asUtf8) && Utf8.IsValid(asUtf8) && (isAlphabetic || isMostlyAscii);
     }
 
     // ASCII with a few other characters. About one in 14,000 random keys of 16 bytes also passes, which only causes a note.

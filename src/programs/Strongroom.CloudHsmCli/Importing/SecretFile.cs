@@ -16,7 +16,7 @@ internal sealed class SecretFile : IDisposable
     {
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
 
-        // A pipe has no length.
+        // A pipe has no length, so read one byte more than the limit.
         using var buffer = new SecretFile(GC.AllocateUninitializedArray<byte>(MaxSize + 1, pinned: true));
         var length = file.ReadAtLeast(buffer.Bytes, buffer.Bytes.Length, throwOnEndOfStream: false);
         if (length is 0 or > MaxSize)

@@ -60,13 +60,13 @@ internal static class SecureImport
 
     private static (byte[] Point, byte[] Wrapped) Wrap(ReadOnlySpan<byte> hsmPoint, ReadOnlySpan<byte> key)
     {
-        var half = (hsmPoint.Length - 1) / 2; // An uncompressed point is the byte 4, X and Y.
+        var yStart = 1 + ((hsmPoint.Length - 1) / 2); // An uncompressed point is the byte 4, X and Y.
         using var ownKey = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
         using var hsmKey = ECDiffieHellman.Create(
             new ECParameters
             {
                 Curve = ECCurve.NamedCurves.nistP256,
-                Q = new ECPoint { X = hsmPoint[1..(1 + half)].ToArray(), Y = hsmPoint[(1 + half)..].ToArray() },
+                Q = new ECPoint { X = hsmPoint[1..yStart].ToArray(), Y = hsmPoint[yStart..].ToArray() },
             }
         );
 

@@ -68,10 +68,10 @@ internal sealed class LineEditor(History history, Func<string, IReadOnlyList<str
         }
     }
 
-    // Return to the start of the line, erase to the end of the screen, write the whole line, and move the cursor back to its position.
+    // Redraws the line. ESC [J erases to the end of the screen, and ESC [nD moves the cursor n columns left.
     private static void Draw(string prompt, EditedLine line)
     {
-        var back = line.Text.Length - line.Cursor;
-        Console.Out.Write($"\r\e[J{prompt}{line.Text}{(back > 0 ? $"\e[{back}D" : "")}");
+        var afterCursor = line.Text.Length - line.Cursor;
+        Console.Out.Write($"\r\e[J{prompt}{line.Text}{(afterCursor > 0 ? $"\e[{afterCursor}D" : "")}");
     }
 }

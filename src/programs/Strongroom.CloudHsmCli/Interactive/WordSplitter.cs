@@ -42,23 +42,16 @@ internal static class WordSplitter
                 word.Append(line[++i]);
                 inWord = true;
             }
-            else if (quote is not null)
+            else if (letter == quote)
             {
-                if (letter == quote)
-                {
-                    quote = null;
-                }
-                else
-                {
-                    word.Append(letter);
-                }
+                quote = null;
             }
-            else if (letter is '"' or '\'')
+            else if (quote is null && (letter is '"' or '\''))
             {
                 quote = letter;
                 inWord = true;
             }
-            else if (!char.IsWhiteSpace(letter))
+            else if (quote is not null || !char.IsWhiteSpace(letter))
             {
                 word.Append(letter);
                 inWord = true;

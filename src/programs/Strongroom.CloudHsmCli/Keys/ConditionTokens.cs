@@ -35,8 +35,7 @@ internal static class ConditionTokens
             }
             else if (Signs.Contains(text[i], StringComparison.Ordinal))
             {
-                var isTwoSigns = (text[i] is '=' or '!' or '<' or '>') && text.AsSpan(i + 1).StartsWith('=');
-                var length = isTwoSigns ? 2 : 1;
+                var length = text.AsSpan(i) is ['=' or '!' or '<' or '>', '=', ..] ? 2 : 1; // ==, !=, <= or >=
                 tokens.Add(text.Substring(i, length));
                 i += length;
             }
@@ -55,24 +54,24 @@ internal static class ConditionTokens
         return tokens;
     }
 
-    // Two quotation marks within a quoted value mean one quotation mark.
-    private static string ReadQuoted(string text, ref int at)
+    // Reads a quoted value and moves `position` past it. A doubled quotation mark stands for a literal one.
+    private static string ReadQuoted(string text, ref int position)
     {
-        var mark = text[at++];
+        var mark = text[position++];
         var value = new StringBuilder().Append(Quoted);
-        for (; at < text.Length; at++)
+        for (; position < text.Length; position++)
         {
-            if (text[at] != mark)
+            if (text[position] != mark)
             {
-                value.Append(text[at]);
+                value.Append(text[position]);
             }
-            else if (at + 1 < text.Length && text[at + 1] == mark)
+            else if (position + 1 < text.Length && text[position + 1] == mark)
             {
-                value.Append(text[at++]);
+                value.Append(text[position++]);
             }
             else
             {
-                at++;
+                position++;
                 return value.ToString();
             }
         }

@@ -59,7 +59,7 @@ internal static class ExportKeyCommand
             : await session.CreateObjectAsync(SessionKeyTemplate(recipientKey), call.Cancel);
         try
         {
-            var (name, mechanism) = await ChooseAsync(session, wrappingKey, HashFunction.Named(call.Need(Hash)), call.Cancel);
+            var (name, mechanism) = await ChooseAsync(call, session, wrappingKey);
             await ApprovalFile.ShowAsync(call, WrappingApproval);
             await ApprovalFile.ShowAsync(call);
             var reply = await session.WrapKeyAsync(mechanism, wrappingKey, key, call.Cancel);
@@ -81,14 +81,10 @@ internal static class ExportKeyCommand
         }
     }
 
-    private static async Task<(string Name, WireMechanism Mechanism)> ChooseAsync(
-        HsmSession session,
-        ulong wrapping,
-        HashFunction hash,
-        CancellationToken cancel
-    )
+    private static async Task<(string Name, WireMechanism Mechanism)> ChooseAsync(Call call, HsmSession session, ulong wrappingKey)
     {
-        var attributes = await session.GetAttributesAsync(wrapping, [Cka.KeyType], cancel);
+        var hash = HashFunction.Named(call.Need(Hash));
+        var attributes = await session.GetAttributesAsync(wrappingKey, [Cka.KeyType], call.Cancel);
         return AttributeValue.ReadNumber((attributes[0].Value ?? default).Span) switch
         {
             Ckk.Rsa => ("rsa-aes", Mechanisms.RsaAes(hash.Mechanism, hash.Mgf)),

@@ -98,6 +98,7 @@ internal static class GenerateFileCommand
         }
     }
 
+    // Returns a cloudhsm-reference-pem file: the PKCS#11 URI as text and as PEM, then our provider's key reference.
     private static async Task<string> UriReferenceAsync(HsmSession session, ulong key, CancellationToken cancel)
     {
         var results = await session.GetAttributesAsync(key, [Cka.Class, Cka.Label, Cka.Id, Cka.PublicKeyInfo], cancel);

@@ -32,32 +32,27 @@ internal static class GeneratePairCommand
         yield return shell.Define("ml-dsa", "Generate an ML-DSA key pair", MlDsaAsync, [MlDsaAlgorithm, .. common]);
     }
 
-    private static Task<JsonNode> RsaAsync(Call call) =>
-        GenerateAsync(
-            call,
-            Mechanisms.Plain(Ckm.RsaPkcsKeyPairGen),
-            AttributeValue.Number(Cka.ModulusBits, call.Need(ModulusBits)),
-            AttributeValue.Bytes(Cka.PublicExponent, ParseExponent(call.Need(Exponent)))
-        );
+    private static Task<JsonNode> RsaAsync(Call call)
+    {
+        var size = AttributeValue.Number(Cka.ModulusBits, call.Need(ModulusBits));
+        var exponent = AttributeValue.Bytes(Cka.PublicExponent, ParseExponent(call.Need(Exponent)));
+        return GenerateAsync(call, Ckm.RsaPkcsKeyPairGen, size, exponent);
+    }
 
     private static Task<JsonNode> EcAsync(Call call)
     {
         var curve = Curve.Named(call.Need(CurveName));
-        return GenerateAsync(
-            call,
-            Mechanisms.Plain(curve.IsEdwards ? Ckm.EcEdwardsKeyPairGen : Ckm.EcKeyPairGen),
-            AttributeValue.Bytes(Cka.EcParams, curve.Parameters)
-        );
+        var mechanism = curve.IsEdwards ? Ckm.EcEdwardsKeyPairGen : Ckm.EcKeyPairGen;
+        return GenerateAsync(call, mechanism, AttributeValue.Bytes(Cka.EcParams, curve.Parameters));
     }
 
-    private static Task<JsonNode> MlDsaAsync(Call call) =>
-        GenerateAsync(
-            call,
-            Mechanisms.Plain(Ckm.MlDsaKeyPairGen),
-            AttributeValue.Number(Cka.ParameterSet, MlDsaParameters.All.First(set => set.Name == call.Need(MlDsaAlgorithm)).Number)
-        );
+    private static Task<JsonNode> MlDsaAsync(Call call)
+    {
+        var parameterSet = MlDsaParameters.All.First(set => set.Name == call.Need(MlDsaAlgorithm));
+        return GenerateAsync(call, Ckm.MlDsaKeyPairGen, AttributeValue.Number(Cka.ParameterSet, parameterSet.Number));
+    }
 
-    private static async Task<JsonNode> GenerateAsync(Call call, WireMechanism mechanism, params WireAttribute[] parameters)
+    private static async Task<JsonNode> GenerateAsync(Call call, ulong mechanism, params WireAttribute[] parameters)
     {
         var isSession = call.Get(NewKey.Session);
         var publicTemplate = NewKey.Public(call.Need(PublicLabel), isSession).Set(call.Get(PublicAttributes) ?? []);
@@ -65,7 +60,7 @@ internal static class GeneratePairCommand
         publicTemplate.Set(parameters);
         var session = await call.SessionAsync();
         var pair = await session.GenerateKeyPairAsync(
-            mechanism,
+            Mechanisms.Plain(mechanism),
             publicTemplate.ToArray(),
             privateTemplate.ToArray(),
             NewKey.Terms(call, ofPair: true),

@@ -1,6 +1,7 @@
 using Strongroom.AuditClient;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.Files;
+using KeyPage = (long Total, System.Collections.Generic.IReadOnlyList<Strongroom.Wire.WireFoundKey> Keys);
 
 namespace Strongroom.CloudHsmCli.Keys;
 
@@ -42,13 +43,7 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
 
     /// <summary>Returns the keys that match, in the order of their references.</summary>
     /// <param name="types">The attributes to read from each key.</param>
-    public async Task<(long Total, IReadOnlyList<WireFoundKey> Keys)> FindAsync(
-        HsmSession session,
-        int skip,
-        int count,
-        ulong[] types,
-        CancellationToken cancel
-    )
+    public async Task<KeyPage> FindAsync(HsmSession session, int skip, int count, ulong[] types, CancellationToken cancel)
     {
         var found = handle is { } reference
             ? await FindReferenceAsync(session, reference, skip, count, types, cancel)
@@ -70,20 +65,14 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
             : throw new CommandRefusedException($"Key selection criteria matched {total} keys. Refine selection criteria to select a single key.");
     }
 
-    private async Task<(long Total, IReadOnlyList<WireFoundKey> Keys)> SearchAsync(
-        HsmSession session,
-        int skip,
-        int count,
-        ulong[] types,
-        CancellationToken cancel
-    )
+    private async Task<KeyPage> SearchAsync(HsmSession session, int skip, int count, ulong[] types, CancellationToken cancel)
     {
         var page = await session.SearchAsync(query, after: 0, (ulong)skip, PageSize(count), count: true, types, cancel);
         var total = (long)page.Total;
         var keys = page.Keys.ToList();
         while (page.More && keys.Count < count && page.Keys.Length > 0)
         {
-            page = await session.SearchAsync(query, keys[^1].Handle, 0, PageSize(count - keys.Count), count: false, types, cancel);
+            page = await session.SearchAsync(query, after: keys[^1].Handle, skip: 0, PageSize(count - keys.Count), count: false, types, cancel);
             keys.AddRange(page.Keys);
         }
 
@@ -91,14 +80,7 @@ internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
     }
 
     // Asks for the first key after reference - 1. The wanted key exists if that key has its handle.
-    private static async Task<(long Total, IReadOnlyList<WireFoundKey> Keys)> FindReferenceAsync(
-        HsmSession session,
-        ulong reference,
-        int skip,
-        int count,
-        ulong[] types,
-        CancellationToken cancel
-    )
+    private static async Task<KeyPage> FindReferenceAsync(HsmSession session, ulong reference, int skip, int count, ulong[] types, CancellationToken cancel)
     {
         var after = reference == 0 ? 0 : reference - 1;
         var page = await session.SearchAsync([], after, skip: 0, limit: 1, count: false, types, cancel);

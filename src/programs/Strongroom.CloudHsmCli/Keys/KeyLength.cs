@@ -59,13 +59,14 @@ internal static class KeyLength
         return null;
     }
 
-    // RSAPrivateKey (RFC 8017, A.1.2). DER adds a zero byte if the highest bit is set: always for modulus and primes,
-    // and for half of the others.
-    private static int Pkcs8OfRsa(int modulus, int exponent)
+    // Estimates the length of an RSAPrivateKey (RFC 8017, A.1.2) in PKCS#8. DER adds a zero byte to an integer whose
+    // highest bit is set. That is always so for the modulus and the primes, and is assumed for half of the others.
+    private static int Pkcs8OfRsa(int modulusLength, int exponentLength)
     {
-        var half = modulus / 2;
-        int[] integers = [modulus + 1, Math.Max(exponent, 1), modulus + 1, half + 1, half + 1, half + 1, half, half];
-        return Pkcs8(RsaOidAndNull, Der(Version + integers.Sum(Der)));
+        var prime = modulusLength / 2;
+        var publicExponent = Math.Max(exponentLength, 1);
+        int[] lengths = [modulusLength + 1, publicExponent, modulusLength + 1, prime + 1, prime + 1, prime + 1, prime, prime];
+        return Pkcs8(RsaOidAndNull, Der(Version + lengths.Sum(Der)));
     }
 
     // ECPrivateKey (RFC 5915).

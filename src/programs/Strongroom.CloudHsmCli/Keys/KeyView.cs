@@ -44,17 +44,12 @@ internal static class KeyView
     }
 
     /// <summary>Returns only the reference and the label, as `key list` prints them without --verbose.</summary>
-    public static JsonObject Brief(ulong handle, WireAttributeResult[] results) =>
-        new()
-        {
-            ["key-reference"] = KeyReference.Text(handle),
-            ["attributes"] = new JsonObject
-            {
-                ["label"] = Array.Find(results, result => result.Type == Cka.Label) is { Value: { } label }
-                    ? System.Text.Encoding.UTF8.GetString(label.Span)
-                    : "",
-            },
-        };
+    public static JsonObject Brief(ulong handle, WireAttributeResult[] results)
+    {
+        var label = Array.Find(results, result => result.Type == Cka.Label).Value.GetValueOrDefault();
+        var attributes = new JsonObject { ["label"] = System.Text.Encoding.UTF8.GetString(label.Span) };
+        return new JsonObject { ["key-reference"] = KeyReference.Text(handle), ["attributes"] = attributes };
+    }
 
     /// <summary>
     /// Returns the value to print for a flag that a key does not have. In PKCS#11, a public key does not have attributes such as sensitive
@@ -62,14 +57,17 @@ internal static class KeyView
     /// </summary>
     public static bool OfAbsent(KeyAttribute flag) => flag.Type == Cka.Extractable;
 
-    private static JsonObject Info(in GetKeyInfoReply info, Dictionary<ulong, WireAttributeResult> values) =>
-        new()
+    private static JsonObject Info(in GetKeyInfoReply info, Dictionary<ulong, WireAttributeResult> values)
+    {
+        var isTokenKey = values.GetValueOrDefault(Cka.Token).Value is { Span: [not 0] };
+        return new JsonObject
         {
             ["key-owners"] = new JsonArray(User(info.Owner)),
             ["shared-users"] = new JsonArray([.. info.SharedWith.Select(user => User(user.Name))]),
             ["key-quorum-values"] = new JsonObject { ["manage-key-quorum-value"] = info.ManageQuorum, ["use-key-quorum-value"] = info.UseQuorum },
-            ["cluster-coverage"] = values.TryGetValue(Cka.Token, out var token) && (token.Value ?? default).Span is [not 0] ? "full" : "session",
+            ["cluster-coverage"] = isTokenKey ? "full" : "session",
         };
+    }
 
     // All HSMs of a cluster have the same keys and shares, so the coverage is always "full".
     private static JsonObject User(string name) => new() { ["username"] = name, ["key-coverage"] = "full" };
@@ -106,7 +104,7 @@ internal static class KeyView
         {
             Cka.Label => "",
             Cka.Id => "0x",
-            Cka.ValueLen => KeyLength.Of(type => values.TryGetValue(type, out var value) ? value.Value ?? default : default),
+            Cka.ValueLen => KeyLength.Of(type => values.GetValueOrDefault(type).Value ?? default),
             _ when attribute.Form == AttributeForm.Flag => OfAbsent(attribute),
             _ => null,
         };

@@ -43,13 +43,14 @@ internal sealed class QueryBuilder
 
     private QueryBuilder Compare(QueryOperator comparison, KeyAttribute attribute, byte[]? value)
     {
+        // Without the cast, a null array would convert to an empty value instead of none.
         _steps.Add(new WireQueryTerm((ulong)comparison, attribute.Type, value is null ? (ReadOnlyMemory<byte>?)null : value));
         return this;
     }
 
     private QueryBuilder Join(QueryOperator join)
     {
-        _steps.Add(new WireQueryTerm((ulong)join, Type: null, null));
+        _steps.Add(new WireQueryTerm((ulong)join, Type: null, Value: null));
         return this;
     }
 }

@@ -81,8 +81,8 @@ internal static class ReferencePem
         return writer;
     }
 
-    // The reference, followed by a filler. OpenSSL loads a number of more than 96 bytes, but refuses to sign with it. Key agreement fails
-    // too, because the number is a multiple of the curve's order.
+    // Returns a fake private scalar: the encoded handle, then a filler. OpenSSL loads a scalar of over 96 bytes, but
+    // refuses to sign with it. Key agreement fails too, because the scalar is rounded up to a multiple of the order.
     private static byte[] UnusableScalar(ulong handle, ReadOnlySpan<byte> publicKeyInfo)
     {
         using var key = ECDsa.Create();
@@ -92,6 +92,7 @@ internal static class ReferencePem
         return (number + order - (number % order)).ToByteArray(isUnsigned: true, isBigEndian: true);
     }
 
+    // Returns the number that stands in for the private key: a marker, zeros, and the handle.
     private static byte[] Reference(ulong handle)
     {
         var number = new byte[HandleOffset + sizeof(ulong)];

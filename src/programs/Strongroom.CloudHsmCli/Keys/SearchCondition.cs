@@ -155,11 +155,12 @@ internal sealed class SearchCondition(IReadOnlyList<string> tokens)
         }
     }
 
-    private string Word(string what) =>
-        Peek() is { } word && !ConditionTokens.IsSign(word) ? tokens[_next++].TrimStart(ConditionTokens.Quoted) : throw Unexpected(what);
+    // Consumes a word or a quoted value. `expected` describes it for the error message.
+    private string Word(string expected) =>
+        Peek() is { } word && !ConditionTokens.IsSign(word) ? tokens[_next++].TrimStart(ConditionTokens.Quoted) : throw Unexpected(expected);
 
     private string Value() => Word("a value");
 
     private CommandRefusedException Unexpected(string wanted) =>
-        new($"The condition has {(Peek() is { } token ? token.TrimStart(ConditionTokens.Quoted) : "its end")} where {wanted} is expected");
+        new($"The condition has {Peek()?.TrimStart(ConditionTokens.Quoted) ?? "its end"} where {wanted} is expected");
 }

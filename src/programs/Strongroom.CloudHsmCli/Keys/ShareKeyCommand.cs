@@ -14,30 +14,20 @@ internal static class ShareKeyCommand
 
     private static Option[] Options => [Filter, Username, Role, ApprovalFile.Option];
 
-    public static Command Share(CommandShell shell) =>
-        shell.Define(
-            "share",
-            "Let another crypto user use a key",
-            call => RunAsync(call, "shared", (client, key, user) => client.ShareKeyAsync(key, user, call.Cancel)),
-            Options
-        );
+    public static Command Share(CommandShell shell) => shell.Define("share", "Let another crypto user use a key", call => RunAsync(call, share: true), Options);
 
     public static Command Unshare(CommandShell shell) =>
-        shell.Define(
-            "unshare",
-            "Stop sharing a key with a crypto user",
-            call => RunAsync(call, "unshared", (client, key, user) => client.UnshareKeyAsync(key, user, call.Cancel)),
-            Options
-        );
+        shell.Define("unshare", "Stop sharing a key with a crypto user", call => RunAsync(call, share: false), Options);
 
-    private static async Task<JsonNode> RunAsync(Call call, string done, Func<HsmClient, ulong, string, Task> change)
+    private static async Task<JsonNode> RunAsync(Call call, bool share)
     {
         var filter = KeyFilter.Parse(call.Need(Filter));
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);
         var key = await filter.FindOneAsync(session, call.Cancel);
         await ApprovalFile.ShowAsync(call);
-        await change(cluster.Client, key, call.Need(Username));
-        return Call.Message($"Key {done} successfully");
+        var user = call.Need(Username);
+        await (share ? cluster.Client.ShareKeyAsync(key, user, call.Cancel) : cluster.Client.UnshareKeyAsync(key, user, call.Cancel));
+        return Call.Message(share ? "Key shared successfully" : "Key unshared successfully");
     }
 }

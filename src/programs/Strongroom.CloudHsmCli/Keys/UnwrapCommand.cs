@@ -23,25 +23,15 @@ internal static class UnwrapCommand
     private static readonly Option<string> Label = NewKey.Label();
     private static readonly Option<string[]> Attributes = CommonOptions.Attributes();
 
-    public static IEnumerable<Command> CreateAll(CommandShell shell) =>
-        WrapMethod.All.Select(method =>
-            shell.Define(
-                method.Name,
-                method.Description,
-                call => RunAsync(call, method),
-                [
-                    Filter,
-                    .. Data.Options,
-                    KeyTypeClass,
-                    Label,
-                    NewKey.Session,
-                    Attributes,
-                    .. NewKey.TermsOptions(),
-                    ApprovalFile.Option,
-                    .. method.UnwrapOptions,
-                ]
-            )
-        );
+    public static IEnumerable<Command> CreateAll(CommandShell shell)
+    {
+        Option[] ofNewKey = [KeyTypeClass, Label, NewKey.Session, Attributes, .. NewKey.TermsOptions()];
+        foreach (var method in WrapMethod.All)
+        {
+            Option[] options = [Filter, .. Data.Options, .. ofNewKey, ApprovalFile.Option, .. method.UnwrapOptions];
+            yield return shell.Define(method.Name, method.Description, call => RunAsync(call, method), options);
+        }
+    }
 
     private static async Task<JsonNode> RunAsync(Call call, WrapMethod method)
     {
@@ -54,37 +44,36 @@ internal static class UnwrapCommand
         var mechanism = method.Mechanism(call);
         var wrapped = method.Join(call, Data.Read(call));
         var session = await call.SessionAsync();
-        var unwrapping = await filter.FindOneAsync(session, call.Cancel);
-        foreach (var type in await PrescribedAsync(session, unwrapping, call.Cancel))
+        var unwrappingKey = await filter.FindOneAsync(session, call.Cancel);
+        foreach (var type in await PrescribedAsync(session, unwrappingKey, call.Cancel))
         {
             defaults.Remove(type);
         }
 
         var template = defaults.Set(Cka.Class, keyClass.Number).Set(given);
         await ApprovalFile.ShowAsync(call);
-        var key = await UnwrapAsync(kind.Numbers, number =>
-            session.UnwrapKeyAsync(mechanism, unwrapping, wrapped, template.Set(Cka.KeyType, number).ToArray(), NewKey.Terms(call), call.Cancel)
+        var key = await UnwrapAsync(kind.Numbers, keyType =>
+            session.UnwrapKeyAsync(mechanism, unwrappingKey, wrapped, template.Set(Cka.KeyType, keyType).ToArray(), NewKey.Terms(call), call.Cancel)
         );
         return new JsonObject { ["key"] = await KeyView.ReadAsync(session, key, call.Cancel) };
     }
 
-    // If one name means several key types, try each of them. The HSM refuses the wrong ones.
-    private static async Task<ulong> UnwrapAsync(ulong[] numbers, Func<ulong, Task<ulong>> unwrap)
+    // A class such as ec-private covers several key types. The HSM refuses the wrong ones with WrappedKeyInvalid.
+    private static async Task<ulong> UnwrapAsync(ulong[] keyTypes, Func<ulong, Task<ulong>> unwrap)
     {
-        foreach (var number in numbers[..^1])
+        foreach (var keyType in keyTypes[..^1])
         {
             try
             {
-                return await unwrap(number);
+                return await unwrap(keyType);
             }
             catch (HsmRefusedException e) when (e.Rv == Ckr.WrappedKeyInvalid) { }
         }
 
-        return await unwrap(numbers[^1]);
+        return await unwrap(keyTypes[^1]);
     }
 
-    // Returns the attributes that the unwrapping key's template sets. This program then leaves out its own defaults for them. So the HSM
-    // refuses the key only if an attribute from the user contradicts the template.
+    // Returns the attributes that the unwrapping key's template sets. This program's defaults could contradict them.
     private static async Task<IEnumerable<ulong>> PrescribedAsync(HsmSession session, ulong unwrapping, CancellationToken cancel) =>
         await session.GetAttributesAsync(unwrapping, [Cka.UnwrapTemplate], cancel) is [{ Nested: { } members }] ? members.Select(member => member.Type) : [];
 }

@@ -19,14 +19,9 @@ internal static class WrapCommand
     private static readonly Option<string?> PayloadApproval = ApprovalFile.Named("--payload-approval", "the payload key");
 
     public static IEnumerable<Command> CreateAll(CommandShell shell) =>
-        WrapMethod.All.Select(method =>
-            shell.Define(
-                method.Name,
-                method.Description,
-                call => RunAsync(call, method),
-                [Payload, Wrapping, Path, WrappingApproval, PayloadApproval, .. method.Options]
-            )
-        );
+        from method in WrapMethod.All
+        let options = (Option[])[Payload, Wrapping, Path, WrappingApproval, PayloadApproval, .. method.Options]
+        select shell.Define(method.Name, method.Description, call => RunAsync(call, method), options);
 
     private static async Task<JsonNode> RunAsync(Call call, WrapMethod method)
     {
@@ -40,11 +35,11 @@ internal static class WrapCommand
         await ApprovalFile.ShowAsync(call, PayloadApproval);
         var reply = await session.WrapKeyAsync(mechanism, wrapping, payload, call.Cancel);
         var (iv, wrapped) = method.Part(reply.Wrapped.ToArray());
-        string Name(string words) => words.Replace(' ', method.Separator);
+        string FieldName(string words) => words.Replace(' ', method.Separator);
         var answer = new JsonObject
         {
-            [Name("payload key reference")] = KeyReference.Text(payload),
-            [Name("wrapping key reference")] = KeyReference.Text(wrapping),
+            [FieldName("payload key reference")] = KeyReference.Text(payload),
+            [FieldName("wrapping key reference")] = KeyReference.Text(wrapping),
         };
         if (iv is not null)
         {
@@ -58,7 +53,7 @@ internal static class WrapCommand
         }
         else
         {
-            answer[Name("wrapped key data")] = Convert.ToBase64String(wrapped);
+            answer[FieldName("wrapped key data")] = Convert.ToBase64String(wrapped);
         }
 
         return answer;

@@ -48,11 +48,11 @@ internal static class LogFile
             _ => time.Date,
         };
 
-    private static void Rename(string path, string old)
+    private static void Rename(string path, string archivePath)
     {
         try
         {
-            File.Move(path, old, overwrite: false);
+            File.Move(path, archivePath, overwrite: false);
         }
         catch (IOException)
         {

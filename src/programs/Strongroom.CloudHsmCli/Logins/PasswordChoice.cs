@@ -10,7 +10,7 @@ internal static class PasswordChoice
     public static byte[] Existing(Prompt prompt, string? given) => given is null ? prompt.Password("Enter password") : Encoding.UTF8.GetBytes(given);
 
     /// <summary>Returns a new password, normalised to one Unicode form.</summary>
-    /// <exception cref="CommandRefusedException">The terminal or the pipe does not use UTF-8, so letters were lost. Or the text is public.</exception>
+    /// <exception cref="CommandRefusedException">The input is not UTF-8, or the password is a public text.</exception>
     public static byte[] New(Prompt prompt, string? given)
     {
         var password = given is null ? prompt.NewPassword() : Encoding.UTF8.GetBytes(given);

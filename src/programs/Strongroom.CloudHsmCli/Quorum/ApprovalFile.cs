@@ -1,9 +1,6 @@
 namespace Strongroom.CloudHsmCli.Quorum;
 
-/// <summary>
-/// The option --approval, for commands that may need approvals. The command sends the signed token file to the HSM just before the
-/// operation, and the HSM verifies it.
-/// </summary>
+/// <summary>The option --approval: a signed token file, which the HSM verifies just before the operation.</summary>
 internal static class ApprovalFile
 {
     public static Option<string?> Option { get; } = Named("--approval", "the operation");

@@ -28,8 +28,9 @@ internal static class ChallengeFiles
     /// <summary>Waits until the user has signed the only token in the file, and returns the signature.</summary>
     public static byte[] AskForSignature(Terminal.Prompt prompt, string path)
     {
-        var signed = AskForSignedFile(prompt, path);
-        return QuorumTokenFile.Bytes(QuorumTokenFile.Only(QuorumTokenFile.Read(signed), signed), "signed", signed);
+        var signedPath = AskForSignedFile(prompt, path);
+        var token = QuorumTokenFile.Only(QuorumTokenFile.Read(signedPath), signedPath);
+        return QuorumTokenFile.Bytes(token, "signed", signedPath);
     }
 
     /// <summary>Waits until a token file is signed, and returns the path of the signed file.</summary>

@@ -28,7 +28,7 @@ internal static class QuorumTokenCommands
         return JsonValue.Create("Deletion of quorum token(s) successful");
     }
 
-    // The key is 0 in tokens of the services that only admins use.
+    // Tokens for admin services have no key (0), and are printed with other members than tokens for a key.
     private static JsonObject Describe(WireQuorumToken token) =>
         token.Key == 0
             ? new JsonObject

@@ -1,9 +1,6 @@
 namespace Strongroom.CloudHsmCli.Quorum;
 
-/// <summary>
-/// quorum token-sign list-quorum-values, set-quorum-value, list-timeouts and set-timeout: show and change the number of approvals and the
-/// time limits of tokens.
-/// </summary>
+/// <summary>The quorum token-sign commands that show and change the numbers of approvals and the timeouts.</summary>
 internal static class SettingsCommands
 {
     private static readonly Option<string> ServiceName = CommonOptions.OneOf(

@@ -2,8 +2,7 @@ namespace Strongroom.CloudHsmCli.Shell;
 
 internal static partial class CommandExamples
 {
-    // One example for each command, without "cloudhsm-cli". For commands that are not listed here, --help shows the required options
-    // instead.
+    // The examples, without "cloudhsm-cli". For a command without one, --help shows the required options instead.
     private static readonly Dictionary<string, string> Table = new()
     {
         ["cluster activate"] = "cluster activate",

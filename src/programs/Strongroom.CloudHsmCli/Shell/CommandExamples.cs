@@ -10,7 +10,8 @@ internal static partial class CommandExamples
     /// <summary>Adds an example to every subcommand that does not have one yet.</summary>
     public static void AddTo(Command command, string name = "")
     {
-        if (command.Action is not null && name.Length > 0 && command.Description?.Contains(Mark, StringComparison.Ordinal) != true)
+        var hasExample = command.Description?.Contains(Mark, StringComparison.Ordinal) == true;
+        if (command.Action is not null && name.Length > 0 && !hasExample)
         {
             command.Description += $". {Mark}{Table.GetValueOrDefault(name) ?? Required(name, command)}";
         }

@@ -59,6 +59,7 @@ internal sealed class CommandShell(Prompt prompt, TextWriter output, Func<string
         return link;
     }
 
+    /// <summary>Returns the cluster with a login. Outside interactive mode, it logs in from the environment.</summary>
     public async Task<ClusterLink> LoggedInAsync(string? id, CancellationToken cancel)
     {
         var link = Cluster(id);

@@ -1,9 +1,6 @@
 namespace Strongroom.CloudHsmCli.Shell;
 
-/// <summary>
-/// Options that several commands share. Methods create options whose help differs between commands. Properties are options that are the
-/// same everywhere.
-/// </summary>
+/// <summary>Options that several commands share.</summary>
 internal static class CommonOptions
 {
     public const string Json = "json";

@@ -6,9 +6,7 @@ namespace Strongroom.CloudHsmCli.Shell;
 internal static class CompletionCommand
 {
     public static IEnumerable<Command> CreateAll(CommandShell shell) =>
-        ShellCompletion
-            .Of("cloudhsm-cli")
-            .Select(row =>
-                shell.DefineStream(row.Shell, $"Completion for {row.Shell}. Example: {row.Example}", call => call.Shell.Output.WriteLineAsync(row.Script))
-            );
+        from target in ShellCompletion.Of("cloudhsm-cli")
+        let description = $"Completion for {target.Shell}. Example: {target.Example}"
+        select shell.DefineStream(target.Shell, description, call => call.Shell.Output.WriteLineAsync(target.Script));
 }

@@ -56,7 +56,7 @@ internal static class Envelope
         return Refuse(shell, cause);
     }
 
-    /// <returns>The exit status, 1.</returns>
+    /// <summary>Prints the cause as an error answer, keeps it for the log, and returns the exit status 1.</summary>
     public static int Refuse(CommandShell shell, string cause)
     {
         shell.Refusal = cause;
@@ -86,9 +86,8 @@ internal static class Envelope
     private static string? Explain(Exception e) =>
         e switch
         {
-            CommandRefusedException or KeyFileException => e.Message,
             HsmRefusedException refused => RefusalText.Of(refused),
-            HsmUnreachableException or HsmNotTrustedException => e.Message,
+            CommandRefusedException or KeyFileException or HsmUnreachableException or HsmNotTrustedException => e.Message,
             IOException or UnauthorizedAccessException or InvalidDataException or DllNotFoundException or PlatformNotSupportedException => e.Message,
             ArgumentException { ParamName: "path" } => "A path is empty or not valid",
             OperationCanceledException => "Cancelled",

@@ -42,19 +42,15 @@ internal static class TableOutput
 
     private static void WriteFields(IAnsiConsole console, string? title, JsonObject fields)
     {
-        var scalars = new Table
-        {
-            Border = TableBorder.Rounded,
-            ShowHeaders = false,
-            Title = title is null ? null : new TableTitle(Markup.Escape(title)),
-        };
+        var scalars = NewTable(title);
+        scalars.ShowHeaders = false;
         scalars.AddColumns("", "");
         foreach (var (name, value) in fields.Where(field => field.Value is not (JsonArray or JsonObject)))
         {
-            scalars.AddRow(new Text(name, new Style(decoration: Decoration.Bold)), new Text(Cell(value)));
+            scalars.AddRow(Bold(name), new Text(Cell(value)));
         }
 
-        // If the whole answer begins with a list, print that first. Its count above it would look like a heading.
+        // Print a list at the start of the answer before the scalars. Its count above it would look like a heading.
         var isWholeAnswer = title is null;
         var leadingList = isWholeAnswer ? fields.Take(1).Where(field => field.Value is JsonArray).ToArray() : [];
         foreach (var (name, value) in leadingList)
@@ -77,7 +73,7 @@ internal static class TableOutput
     private static Table Values(string? title, JsonArray values)
     {
         var table = new Table { Border = TableBorder.Rounded, ShowHeaders = title is not null };
-        table.AddColumn(new TableColumn(new Text(title ?? "", new Style(decoration: Decoration.Bold))));
+        table.AddColumn(new TableColumn(Bold(title ?? "")));
         foreach (var value in values)
         {
             table.AddRow(new Text(Cell(value)));
@@ -89,10 +85,10 @@ internal static class TableOutput
     private static Table Rows(string? title, JsonArray rows)
     {
         var columns = rows.OfType<JsonObject>().SelectMany(row => row.Select(field => field.Key)).Distinct().ToArray();
-        var table = new Table { Border = TableBorder.Rounded, Title = title is null ? null : new TableTitle(Markup.Escape(title)) };
+        var table = NewTable(title);
         foreach (var column in columns)
         {
-            table.AddColumn(new TableColumn(new Text(column, new Style(decoration: Decoration.Bold))));
+            table.AddColumn(new TableColumn(Bold(column)));
         }
 
         foreach (var row in rows.OfType<JsonObject>())
@@ -102,6 +98,10 @@ internal static class TableOutput
 
         return table;
     }
+
+    private static Table NewTable(string? title) => new() { Border = TableBorder.Rounded, Title = title is null ? null : new TableTitle(Markup.Escape(title)) };
+
+    private static Text Bold(string text) => new(text, new Style(decoration: Decoration.Bold));
 
     private static string Cell(JsonNode? value) =>
         value switch

@@ -24,8 +24,8 @@ internal static class ChangeMfaCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var identity = Identity.Of(call.Need(Username), call.Need(Role));
-        var token = call.Get(Token);
-        if ((token is not null) == call.Get(Deregister))
+        var tokenPath = call.Get(Token);
+        if ((tokenPath is not null) == call.Get(Deregister))
         {
             throw new CommandRefusedException("Give either --token or --deregister");
         }
@@ -39,9 +39,9 @@ internal static class ChangeMfaCommand
             call.Get(ChangeQuorum),
             Password: password is null ? null : (ReadOnlyMemory<byte>?)password
         );
-        if (token is not null)
+        if (tokenPath is not null)
         {
-            change = await SignAsync(call, cluster, token, change);
+            change = await SignAsync(call, cluster, tokenPath, change);
         }
 
         await ApprovalFile.ShowAsync(call);
@@ -54,6 +54,7 @@ internal static class ChangeMfaCommand
         var challenge = (await cluster.Client.BeginMfaRegistrationAsync(change.Name, (Role)change.Role, call.Cancel)).ToArray();
         await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.Unsigned(challenge), call.Cancel);
         var signature = ChallengeFiles.AskForSignature(call.Prompt, path);
-        return change with { Key = ChallengeFiles.PublicKey(call.Prompt.Line("Enter public key PEM file path")), Challenge = challenge, Signature = signature };
+        var publicKey = ChallengeFiles.PublicKey(call.Prompt.Line("Enter public key PEM file path"));
+        return change with { Key = publicKey, Challenge = challenge, Signature = signature };
     }
 }

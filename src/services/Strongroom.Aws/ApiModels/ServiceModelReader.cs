@@ -24,9 +24,9 @@ internal static class ServiceModelReader
     private static ServiceModel Read(JsonElement model, JsonElement? additions)
     {
         // DistinctBy keeps the first, so reversing lets Strongroom's shapes replace AWS's of the same name.
-        JsonProperty[] described = [.. Enumerable.Reverse(Merged("shapes")).DistinctBy(shape => shape.Name)];
-        var shapes = described.ToDictionary(shape => shape.Name, shape => ReadShape(shape.Name, shape.Value), StringComparer.Ordinal);
-        foreach (var shape in described)
+        JsonProperty[] definitions = [.. Enumerable.Reverse(WithAdditions("shapes")).DistinctBy(shape => shape.Name)];
+        var shapes = definitions.ToDictionary(shape => shape.Name, shape => ReadShape(shape.Name, shape.Value), StringComparer.Ordinal);
+        foreach (var shape in definitions)
         {
             Connect(shapes[shape.Name], shape.Value, shapes);
         }
@@ -36,25 +36,26 @@ internal static class ServiceModelReader
         return new ServiceModel(
             metadata.GetProperty("targetPrefix").GetString()!,
             metadata.TryGetProperty("signingName", out var signingName) ? signingName.GetString()! : prefix,
-            Merged("operations").ToDictionary(operation => operation.Name, operation => ReadOperation(operation, shapes), StringComparer.Ordinal),
-            described.Where(shape => Has(shape.Value, "exception")).ToDictionary(shape => shape.Name, shape => shapes[shape.Name], StringComparer.Ordinal)
+            WithAdditions("operations").ToDictionary(operation => operation.Name, operation => ReadOperation(operation, shapes), StringComparer.Ordinal),
+            definitions.Where(shape => Has(shape.Value, "exception")).ToDictionary(shape => shape.Name, shape => shapes[shape.Name], StringComparer.Ordinal)
         )
         {
             Namespace = $"com.amazonaws.{prefix}",
         };
 
-        JsonProperty[] Merged(string part) => [.. model.GetProperty(part).EnumerateObject(), .. additions?.GetProperty(part).EnumerateObject().ToArray() ?? []];
+        JsonProperty[] WithAdditions(string part) =>
+            [.. model.GetProperty(part).EnumerateObject(), .. additions?.GetProperty(part).EnumerateObject().ToArray() ?? []];
     }
 
-    private static ServiceOperation ReadOperation(JsonProperty operation, Dictionary<string, Shape> shapes) =>
-        new(
-            operation.Name,
-            operation.Value.TryGetProperty("input", out var input) ? Target(input, shapes) : new Shape(operation.Name + "Request", ShapeKind.Structure),
-            operation.Value.TryGetProperty("output", out var output) ? Target(output, shapes) : null,
-            operation.Value.TryGetProperty("errors", out var errors)
-                ? errors.EnumerateArray().Select(error => Target(error, shapes)).ToDictionary(error => error.Name, StringComparer.Ordinal)
-                : []
-        );
+    private static ServiceOperation ReadOperation(JsonProperty operation, Dictionary<string, Shape> shapes)
+    {
+        Shape? FindShape(string name) => operation.Value.TryGetProperty(name, out var reference) ? Target(reference, shapes) : null;
+
+        var input = FindShape("input") ?? new Shape(operation.Name + "Request", ShapeKind.Structure);
+        var errors = operation.Value.TryGetProperty("errors", out var list) ? list.EnumerateArray().ToArray() : [];
+        var errorsByCode = errors.Select(error => Target(error, shapes)).ToDictionary(error => error.Name, StringComparer.Ordinal);
+        return new ServiceOperation(operation.Name, input, FindShape("output"), errorsByCode);
+    }
 
     private static Shape ReadShape(string name, JsonElement shape)
     {
@@ -78,19 +79,19 @@ internal static class ServiceModelReader
     }
 
     // Shapes refer to each other, so connect them after all of them exist.
-    private static void Connect(Shape shape, JsonElement described, Dictionary<string, Shape> shapes)
+    private static void Connect(Shape shape, JsonElement definition, Dictionary<string, Shape> shapes)
     {
-        if (described.TryGetProperty("members", out var members))
+        if (definition.TryGetProperty("members", out var members))
         {
             shape.Members = members.EnumerateObject().ToDictionary(member => member.Name, member => Target(member.Value, shapes), StringComparer.Ordinal);
         }
 
-        if (described.TryGetProperty("key", out var key))
+        if (definition.TryGetProperty("key", out var key))
         {
             shape.Key = Target(key, shapes);
         }
 
-        if (described.TryGetProperty("member", out var item) || described.TryGetProperty("value", out item))
+        if (definition.TryGetProperty("member", out var item) || definition.TryGetProperty("value", out item))
         {
             shape.Item = Target(item, shapes);
         }

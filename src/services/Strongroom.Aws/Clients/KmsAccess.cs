@@ -16,7 +16,7 @@ public sealed record KmsAccess(Uri Endpoint, string Region, string AccessKeyId, 
 
         var region = Required("AWS_REGION", "AWS_DEFAULT_REGION");
         var keyId = Required("AWS_ACCESS_KEY_ID");
-        return new(url, region, keyId, Required("AWS_SECRET_ACCESS_KEY"), Optional("AWS_SESSION_TOKEN"), Optional("AWS_CA_BUNDLE"));
+        return new KmsAccess(url, region, keyId, Required("AWS_SECRET_ACCESS_KEY"), Optional("AWS_SESSION_TOKEN"), Optional("AWS_CA_BUNDLE"));
 
         string Required(params string[] names) =>
             names.Select(Optional).FirstOrDefault(value => value is not null)

@@ -105,7 +105,7 @@ public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, K
         {
             var error = JsonNode.Parse(answer)!.AsObject();
             var message = (error["message"] ?? error["Message"])?.GetValue<string>() ?? "";
-            var code = error["__type"]?.GetValue<string>().Split('#')[^1];
+            var code = error["__type"]?.GetValue<string>().Split('#')[^1]; // CODE or NAMESPACE#CODE
             return new KmsClientException($"The KMS refused {operation}: {code}{(message.Length > 0 ? ": " : "")}{message}")
             {
                 Code = code ?? "",
@@ -113,7 +113,7 @@ public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, K
                 IsTransient = isTransient || code == "ThrottlingException",
             };
         }
-        catch (Exception wrong) when (wrong is JsonException or InvalidOperationException or NullReferenceException)
+        catch (Exception notAwsError) when (notAwsError is JsonException or InvalidOperationException or NullReferenceException)
         {
             return new KmsClientException($"The server at the KMS's address is not a KMS: it answered {operation} with HTTP status {(int)status}.")
             {

@@ -25,7 +25,7 @@ public sealed record DelegatedCall(string PrincipalId, string? SessionName, Date
     /// <summary>The permission that a check or an operation needs, such as cloudhsm:InitializeCluster. Null if it needs none.</summary>
     public string? Permission { get; init; }
 
-    public static bool IsReading(string operation) => Array.Exists(Reading, beginning => operation.StartsWith(beginning, StringComparison.Ordinal));
+    public static bool IsReading(string operation) => Reading.Any(prefix => operation.StartsWith(prefix, StringComparison.Ordinal));
 }
 
 public enum DelegatedKind

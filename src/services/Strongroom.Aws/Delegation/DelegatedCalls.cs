@@ -22,7 +22,8 @@ public static class DelegatedCalls
         return user is null ? null : user.ToCaller() with { SessionBegan = call.Began };
     }
 
-    /// <summary>Runs a call. For a check or an operation, it only checks the permission, which must belong to <paramref name="api"/>.</summary>
+    /// <summary>Runs or forecasts a call. For the other kinds, it only checks the call's permission, if any.</summary>
+    /// <param name="api">The API to which the operation or the permission belongs.</param>
     public static async Task<DelegatedAnswer> RunAsync(
         DelegatedCall call,
         IAwsApi api,
@@ -31,7 +32,7 @@ public static class DelegatedCalls
         CancellationToken cancel
     )
     {
-        var request = RequestId.Next();
+        var requestId = RequestId.Next();
         try
         {
             if (!RegionName.IsValid(call.Region))
@@ -43,7 +44,7 @@ public static class DelegatedCalls
             if (call.Kind == DelegatedKind.Forecast)
             {
                 var rights = new CallerRights(who.Identities, who.Caller, origin, now, api.Model.SigningName);
-                api.Forecast(new AwsCall(call.Operation, call.Input, who.Caller, call.Region, request) { Rights = rights });
+                api.Forecast(new AwsCall(call.Operation, call.Input, who.Caller, call.Region, requestId) { Rights = rights });
                 return new DelegatedAnswer([]);
             }
 
@@ -51,20 +52,20 @@ public static class DelegatedCalls
             {
                 if (call.Permission is { } permission)
                 {
-                    CheckedCall.Authorize(api, permission.Split(':')[^1], call.Input, who, origin, request, now);
+                    CheckedCall.Authorize(api, permission.Split(':')[^1], call.Input, who, origin, requestId, now);
                 }
 
-                return new DelegatedAnswer([], Request: request);
+                return new DelegatedAnswer([], Request: requestId);
             }
 
             var operation = api.Model.Operations.GetValueOrDefault(call.Operation) ?? throw UnknownOperation(call);
             var input = JsonInput.Read(JsonText.Bytes(call.Input), operation.Input);
-            var output = await CheckedCall.AnswerAsync(api, operation, input, who, origin, request, now, cancel);
-            return new DelegatedAnswer(output, Request: request);
+            var output = await CheckedCall.AnswerAsync(api, operation, input, who, origin, requestId, now, cancel);
+            return new DelegatedAnswer(output, Request: requestId);
         }
         catch (AwsException refusal)
         {
-            return new DelegatedAnswer(Output: null, refusal.Code, refusal.Message, request);
+            return new DelegatedAnswer(Output: null, refusal.Code, refusal.Message, requestId);
         }
     }
 

@@ -31,7 +31,8 @@ public static class DelegationSocket
             Task.Run(() => AnswerAsync(connection, answer, stopping), stopping).WaitAsync(stopping);
     }
 
-    /// <param name="operation">Runs if the server permits the operation. Must not throw. Null if the call is not an operation.</param>
+    /// <summary>Sends a call from the console, and returns the server's answer, or ServiceUnavailable.</summary>
+    /// <param name="operation">The console's own work, or null. Runs if the server permits it. Must not throw.</param>
     public static async Task<DelegatedAnswer> AskAsync(string path, DelegatedCall call, Func<Task<OperationOutcome>>? operation, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -74,11 +75,11 @@ public static class DelegationSocket
             var line = await reader.ReadLineAsync(deadline.Token);
             var call = JsonSerializer.Deserialize(line ?? "", DelegationJson.Default.DelegatedCall)!;
 
-            // Start to read the console's next line, which is an operation's outcome. In other calls, this read ends
-            // only if the console leaves. The answer is computed on another thread, because it may block.
-            var next = reader.ReadLineAsync(deadline.Token).AsTask();
-            var answering = Task.Run(() => answer(call, () => LetActAsync(stream, next, deadline.Token), deadline.Token), CancellationToken.None);
-            if (call.Kind != DelegatedKind.Act && await Task.WhenAny(answering, next) == next)
+            // In a call of the kind Act, the console's next line is the outcome. In other calls, this read ends only
+            // if the console disconnects. The answer is computed on another thread, because it may block.
+            var nextLine = reader.ReadLineAsync(deadline.Token).AsTask();
+            var answering = Task.Run(() => answer(call, () => LetActAsync(stream, nextLine, deadline.Token), deadline.Token), CancellationToken.None);
+            if (call.Kind != DelegatedKind.Act && await Task.WhenAny(answering, nextLine) == nextLine)
             {
                 await deadline.CancelAsync(); // The console has left.
             }
@@ -86,20 +87,20 @@ public static class DelegationSocket
             await JsonSerializer.SerializeAsync(stream, await answering, DelegationJson.Default.DelegatedAnswer, deadline.Token);
             connection.Shutdown(SocketShutdown.Send);
         }
-        catch (Exception left) when (left is SocketException or IOException or JsonException or OperationCanceledException)
+        catch (Exception failure) when (failure is SocketException or IOException or JsonException or OperationCanceledException)
         {
             // Nobody waits for the answer.
         }
     }
 
-    private static async Task<OperationOutcome?> LetActAsync(NetworkStream stream, Task<string?> outcome, CancellationToken cancel)
+    private static async Task<OperationOutcome?> LetActAsync(NetworkStream stream, Task<string?> outcomeLine, CancellationToken cancel)
     {
         try
         {
             await WriteLineAsync(stream, [], cancel); // An empty line tells the console to act.
-            return JsonSerializer.Deserialize(await outcome ?? "", DelegationJson.Default.OperationOutcome);
+            return JsonSerializer.Deserialize(await outcomeLine ?? "", DelegationJson.Default.OperationOutcome);
         }
-        catch (Exception left) when (left is SocketException or IOException or JsonException or OperationCanceledException)
+        catch (Exception failure) when (failure is SocketException or IOException or JsonException or OperationCanceledException)
         {
             return null; // The console has not reported an outcome.
         }

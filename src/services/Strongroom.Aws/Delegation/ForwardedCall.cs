@@ -12,12 +12,12 @@ public sealed record ForwardedCall(string Operation, JsonObject Input, Caller Ca
     public static ForwardedCall Of(AwsCall call) =>
         new(call.Operation, call.Input, call.Caller, call.Rights.Origin ?? new(Address: "", IsSecure: false, call.Region), call.RequestId);
 
-    /// <summary>Returns the call with its input as it is. Use this only if the input is compared or searched for.</summary>
+    /// <summary>Returns the call without validating its input. Use the input only to compare or search.</summary>
     /// <param name="service">The prefix of the API's actions.</param>
     /// <exception cref="AwsException">The region or the account is not valid.</exception>
     public AwsCall ToCall(string service, KnownIdentities identities, DateTimeOffset now) =>
-        RegionName.IsValid(Origin.Region) && Caller.AccountId is { Length: 12 } account && account.All(char.IsAsciiDigit)
-            ? new(Operation, Input, Caller, Origin.Region, RequestId) { Rights = new(identities, Caller, Origin, now, service) }
+        RegionName.IsValid(Origin.Region) && Caller.AccountId is { } account && IdentityChanges.IsAccount(account)
+            ? new AwsCall(Operation, Input, Caller, Origin.Region, RequestId) { Rights = new CallerRights(identities, Caller, Origin, now, service) }
             : throw new AwsException("ValidationException", "The call's region or account is not valid.");
 
     /// <exception cref="AwsException">The call is not valid.</exception>

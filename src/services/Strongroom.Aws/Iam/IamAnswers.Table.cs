@@ -109,7 +109,7 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
         var owner = _all.FindOwner(found.Account, keyId) ?? throw IdentityException.Missing($"The Access Key with id {keyId} cannot be found.");
         if (records.Keeper is { LacksKeyUses: true })
         {
-            // The answer could miss uses at that machine, and a script might then delete a key that is in use.
+            // The answer could miss uses at an older machine, and a script might then delete a key that is in use.
             throw new AwsException("InvalidAction", "A machine runs a release that does not share the uses of access keys. Finish the upgrade.");
         }
 
@@ -142,8 +142,9 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
 
     private JsonObject ListHolders(ManagedPolicy policy)
     {
-        var wanted = Visible(_all.HoldersOf(policy.Arn))
-            .Where(item => !WantsBoundaries && (found.Optional("EntityFilter") is not { } kind || kind == IamShapes.KindOf(item)));
+        var kindFilter = found.Optional("EntityFilter");
+        bool HasWantedKind(IIamEntity holder) => kindFilter is null || kindFilter == IamShapes.KindOf(holder);
+        var wanted = Visible(_all.HoldersOf(policy.Arn)).Where(holder => !WantsBoundaries && HasWantedKind(holder));
         var (page, answer) = CutPage(wanted, item => $"{IamShapes.KindOf(item)}/{item.Name}");
         foreach (var kind in (string[])["User", "Group", "Role"])
         {
@@ -159,15 +160,16 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
         return With(answer, member, Members.Array(page.Select(write)));
     }
 
+    // Returns the page after the request's Marker, sorted by key, and an answer that has only the paging members.
     private (T[] Page, JsonObject Answer) CutPage<T>(IEnumerable<T> all, Func<T, string> keyOf)
     {
-        var last = found.Optional("Marker") is { } marker
+        var lastKey = found.Optional("Marker") is { } marker
             ? PageToken.Read(call, marker) ?? throw IdentityException.Invalid("Invalid Marker. Use the one from the previous page.")
             : "";
         var size = call.Input.Number("MaxItems") ?? DefaultPage;
-        T[] rest = [.. all.Where(item => string.CompareOrdinal(keyOf(item), last) > 0).OrderBy(keyOf, StringComparer.Ordinal)];
-        var isTruncated = rest.Length > size;
-        var nextMarker = isTruncated ? PageToken.Write(call, keyOf(rest[size - 1])) : null;
-        return ([.. rest.Take(size)], new() { ["IsTruncated"] = isTruncated, ["Marker"] = nextMarker });
+        T[] remaining = [.. all.Where(item => string.CompareOrdinal(keyOf(item), lastKey) > 0).OrderBy(keyOf, StringComparer.Ordinal)];
+        var isTruncated = remaining.Length > size;
+        var nextMarker = isTruncated ? PageToken.Write(call, keyOf(remaining[size - 1])) : null;
+        return ([.. remaining.Take(size)], new() { ["IsTruncated"] = isTruncated, ["Marker"] = nextMarker });
     }
 }

@@ -43,19 +43,19 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
         input[IdentityCall.OnlyIfEmpty] = "true"; // As in AWS, only empty users, groups and roles are deleted.
         var operation = new IdentityOperation(call.Operation, call.Caller.AccountId, input);
         var finished = DelegatedCall.IsReading(call.Operation)
-            ? new(identities.Read().Record, operation, time.GetUtcNow(), [])
+            ? new IdentityCall(identities.Read().Record, operation, time.GetUtcNow(), Output: [])
             : await ChangeAsync(operation, cancel);
         return new IamAnswers(call, finished, identities.Records).Write();
     }
 
     private async Task<IdentityCall> ChangeAsync(IdentityOperation operation, CancellationToken cancel)
     {
-        IdentityCall done;
+        IdentityCall committed;
         await _lock.WaitAsync(cancel);
         using (new EnteredSemaphore(_lock))
         {
             var commit = () => identities.Commit(operation, time.GetUtcNow());
-            done = await Task.Factory.StartNew(commit, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            committed = await Task.Factory.StartNew(commit, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
 
         // Wait until all servers know the change: the client's next call can reach another one and name the new role.
@@ -64,6 +64,6 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
             await Task.Delay(SeenEverywhere, CancellationToken.None);
         }
 
-        return done;
+        return committed;
     }
 }

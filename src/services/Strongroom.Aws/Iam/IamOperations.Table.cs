@@ -78,7 +78,7 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
         try
         {
             var output = AsAwsError(() => identities.Run(operation, time.GetUtcNow()));
-            return new(output.Select(member => KeyValuePair.Create(member.Key, (JsonNode?)member.Value)));
+            return new JsonObject(output.Select(member => KeyValuePair.Create(member.Key, (JsonNode?)member.Value)));
         }
         finally
         {

@@ -20,7 +20,7 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
 
     private readonly IamApi _api = new(identities, time);
 
-    /// <summary>It is always on in development mode.</summary>
+    /// <summary>Whether the IAM API is served: after `iam enable`, and always in development mode.</summary>
     public bool IsOn => authentication.UnknownCallers is not null || identities.Records.Read().ServesIamApi();
 
     public static bool IsMeant(HttpRequest request) => StsProtocol.IsQuery(request) && StsProtocol.SignedService(request) == Service;
@@ -42,16 +42,16 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
             var output = await CheckedCall.AnswerAsync(_api, operation, input, signer, origin, requestId, time.GetUtcNow(), http.RequestAborted, call);
             await Answer.WriteAsync(http, operation.Name, output, requestId);
         }
-        catch (OperationCanceledException left) when (http.RequestAborted.IsCancellationRequested)
+        catch (OperationCanceledException aborted) when (http.RequestAborted.IsCancellationRequested)
         {
             // The change has not begun, so the log must not show it as made.
-            call.Refuse("RequestAborted", left);
+            call.Refuse("RequestAborted", aborted);
         }
         catch (Exception refusal) when (refusal is AwsException or SignatureException || (refusal is IdentityException && call.Caller is not null))
         {
             var (code, status) = refusal switch
             {
-                SignatureException wrong => StsProtocol.ErrorOf(wrong.Problem),
+                SignatureException badSignature => StsProtocol.ErrorOf(badSignature.Problem),
                 AwsException aws => ErrorOf(aws.Code),
                 _ => ErrorOf(((IdentityException)refusal).Code),
             };
@@ -74,6 +74,8 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
     private static JsonObject InputOf(Dictionary<string, string> parameters, Shape shape, Caller caller)
     {
         var input = QueryInput.Read(parameters, shape);
+
+        // As in AWS, an optional UserName defaults to the calling user.
         if (shape.Members.ContainsKey("UserName") && !shape.Required.Contains("UserName"))
         {
             input["UserName"] ??= caller.RoleArn is null

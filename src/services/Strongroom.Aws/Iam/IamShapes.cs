@@ -35,12 +35,12 @@ internal sealed class IamShapes(IdentityRecord record, string region)
         };
 
     public static JsonObject InlinePolicy(IPolicyHolder holder, string name) =>
-        Array.Find(holder.Policies, policy => policy.Name == name) is { } found
+        Array.Find(holder.Policies, policy => policy.Name == name) is { } inline
             ? new()
             {
                 [$"{KindOf(holder)}Name"] = holder.Name,
                 ["PolicyName"] = name,
-                ["PolicyDocument"] = Uri.EscapeDataString(found.Document),
+                ["PolicyDocument"] = Uri.EscapeDataString(inline.Document),
             }
             : throw IdentityException.Missing($"The policy with name {name} cannot be found.");
 
@@ -90,17 +90,15 @@ internal sealed class IamShapes(IdentityRecord record, string region)
         return shown;
     }
 
-    // No policy can name a group, so its id is not stored.
     private static (string Kind, string Id, DateTimeOffset Created) FactsOf(IIamEntity entity) =>
         entity switch
         {
             User user => ("User", user.Id, user.Created),
             Role role => ("Role", role.Id, role.Created),
             ManagedPolicy policy => ("Policy", policy.Id, policy.Created),
-            _ => (
-                "Group",
-                "AGPA" + Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(entity.Arn)), 0, 8),
-                ((Group)entity).Created ?? DateTimeOffset.UnixEpoch
-            ),
+            _ => ("Group", DeriveGroupId(entity.Arn), ((Group)entity).Created ?? DateTimeOffset.UnixEpoch),
         };
+
+    // No policy can name a group, so a group has no stored id.
+    private static string DeriveGroupId(string arn) => "AGPA" + Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(arn)), 0, 8);
 }

@@ -7,7 +7,8 @@ namespace Strongroom.Aws.Iam;
 /// <param name="Entity">Null if it does not exist, or if the call creates it.</param>
 internal sealed record IamTarget(string Arn, IIamEntity? Entity)
 {
-    // The order matters: AddUserToGroup is about the group, and AttachRolePolicy is about the role.
+    // Returns the first entity that the input names, in the order below. So AddUserToGroup is authorised on the
+    // group, and AttachRolePolicy on the role.
     public static IamTarget Of(AwsCall call, IdentityRecord record)
     {
         var account = call.Caller.AccountId;
@@ -21,25 +22,27 @@ internal sealed record IamTarget(string Arn, IIamEntity? Entity)
             ?? ByAccessKey()
             ?? new(input.OptionalText("Url") is { } url ? OidcProvider.ArnOf(account, url) : "*", Entity: null);
 
-        IamTarget? ByName(string kind, string type, IEnumerable<IIamEntity> all)
+        IamTarget? ByName(string kind, string arnType, IEnumerable<IIamEntity> candidates)
         {
             if (input.OptionalText($"{kind}Name") is not { } name)
             {
                 return null;
             }
 
-            if (call.Operation != $"Create{kind}" && all.FirstOrDefault(item => item.Account == account && item.Name == name) is { } found)
+            if (call.Operation != $"Create{kind}" && candidates.FirstOrDefault(item => item.Account == account && item.Name == name) is { } existing)
             {
-                return new(found.Arn, found);
+                return new(existing.Arn, existing);
             }
 
-            return new($"arn:aws:iam::{account}:{type}{input.OptionalText("Path") ?? "/"}{name}", Entity: null);
+            return new($"arn:aws:iam::{account}:{arnType}{input.OptionalText("Path") ?? "/"}{name}", Entity: null);
         }
 
         IamTarget? ByAccessKey() => input.OptionalText("AccessKeyId") is { } id && record.FindOwner(account, id) is { } owner ? new(owner.Arn, owner) : null;
 
-        IamTarget? ByArn(string member, IEnumerable<IIamEntity> all) =>
-            input.OptionalText(member) is { } arn ? new(arn, all.FirstOrDefault(item => item.Account == account && item.Arn == Partitions.Stored(arn))) : null;
+        IamTarget? ByArn(string member, IEnumerable<IIamEntity> candidates) =>
+            input.OptionalText(member) is { } arn
+                ? new(arn, candidates.FirstOrDefault(item => item.Account == account && item.Arn == Partitions.Stored(arn)))
+                : null;
     }
 
     /// <summary>Sets the request's condition keys, and returns the ARN that the caller's policies must allow.</summary>

@@ -8,13 +8,11 @@ namespace Strongroom.Aws.Iam;
 /// <summary>Finds the users, groups and roles that gain power when the IAM API is turned on.</summary>
 public static class IamWriters
 {
-    /// <summary>Returns the ARNs of all that have an Allow for a change. Resources, conditions and denials are ignored.</summary>
+    /// <summary>Returns the ARNs of entities with an Allow for an IAM change. Resources, conditions and denials are ignored.</summary>
     public static IEnumerable<string> Find(IdentityRecord record)
     {
         string[] actions = [.. ServiceModel.Iam.Operations.Keys.Where(name => !DelegatedCall.IsReading(name)).Select(name => $"iam:{name}")];
-        return record
-            .Holders()
-            .Where(holder => record.PoliciesOf(holder).Any(policy => actions.Any(Policy.Parse(policy.Document).MayAllow)))
-            .Select(holder => holder.Arn);
+        bool AllowsAnyChange(UserPolicy policy) => actions.Any(Policy.Parse(policy.Document).MayAllow);
+        return record.Holders().Where(holder => record.PoliciesOf(holder).Any(AllowsAnyChange)).Select(holder => holder.Arn);
     }
 }

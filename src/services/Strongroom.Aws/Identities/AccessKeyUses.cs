@@ -29,7 +29,7 @@ public sealed class AccessKeyUses : IDisposable
         _timer = time.CreateTimer(_ => Save(), null, SaveEvery, SaveEvery);
     }
 
-    /// <summary>What the server has written. Empty if there is no file, or if it is damaged: it is only information for people.</summary>
+    /// <summary>Reads the saved uses. A missing or damaged file gives none, because they only inform people.</summary>
     public static IReadOnlyDictionary<string, AccessKeyUse> Read(string folder)
     {
         try

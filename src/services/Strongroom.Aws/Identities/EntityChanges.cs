@@ -44,7 +44,7 @@ internal static class EntityChanges
     /// <summary>Throws if a user, group or role still has policies, keys or members, as AWS does.</summary>
     public static void RequireEmpty(this IdentityRecord record, IPolicyHolder holder)
     {
-        var step = holder switch
+        var requiredStep = holder switch
         {
             { Attached: not null } => "detach all policies",
             { Policies: not [] } => "delete policies",
@@ -53,9 +53,9 @@ internal static class EntityChanges
             Group { Members: not [] } => "remove users from group",
             _ => null,
         };
-        if (step is not null)
+        if (requiredStep is not null)
         {
-            throw IdentityException.InUse($"Cannot delete entity, must {step} first.");
+            throw IdentityException.InUse($"Cannot delete entity, must {requiredStep} first.");
         }
     }
 

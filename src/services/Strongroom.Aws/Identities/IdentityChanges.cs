@@ -141,11 +141,11 @@ public static partial class IdentityChanges
         }
     }
 
-    internal static void CheckName(string name, string what)
+    internal static void CheckName(string name, string kind)
     {
         if (!UserName().IsMatch(name))
         {
-            throw IdentityException.Invalid($"'{name}' is not a valid {what} name. Use 1 to 64 letters, digits and +=,.@-_");
+            throw IdentityException.Invalid($"'{name}' is not a valid {kind} name. Use 1 to 64 letters, digits and +=,.@-_");
         }
     }
 

@@ -12,7 +12,8 @@ internal static class IdentityDifference
 {
     private const int MaxRepeatedLength = 100;
 
-    /// <param name="shown">The text that comes before the list. A long value that it contains is named by its hash.</param>
+    /// <summary>Returns a sorted line for each fact that the change adds, sets or removes.</summary>
+    /// <param name="shown">The text above the list. A long value from that text is named by its hash instead.</param>
     public static IEnumerable<string> Describe(IdentityRecord? before, IdentityRecord? after, string shown)
     {
         var oldKeys = (before?.Users ?? []).SelectMany(user => user.Keys, (_, key) => key.Id).ToHashSet();
@@ -28,6 +29,7 @@ internal static class IdentityDifference
             value.Length > MaxRepeatedLength && shown.Contains(value, StringComparison.Ordinal) ? $"the text above with {HashOf(value)}" : value;
     }
 
+    // Flattens a record into facts that can be compared. Access keys whose ids are not in oldKeys count as new.
     private static List<Fact> FactsOf(IdentityRecord? record, HashSet<string> oldKeys)
     {
         if (record is null)
@@ -56,13 +58,7 @@ internal static class IdentityDifference
     private static Fact[] OwnFactsOf(IIamEntity entity, HashSet<string> oldKeys) =>
         entity switch
         {
-            User user =>
-            [
-                .. user.Keys.Select(key => new Fact(
-                    oldKeys.Contains(key.Id) ? $"the access key {key.Id}" : "a new access key",
-                    key.IsDisabled ? "disabled" : "enabled"
-                )),
-            ],
+            User user => [.. user.Keys.Select(key => FactOfKey(key, oldKeys))],
             Group team => [.. Each("the member", team.Members)],
             Role role =>
             [
@@ -84,6 +80,10 @@ internal static class IdentityDifference
             ],
             _ => throw new ArgumentException($"{entity.Arn} is of an unknown kind.", nameof(entity)),
         };
+
+    // The id of a new key is left out, because it differs when the command is repeated.
+    private static Fact FactOfKey(AccessKey key, HashSet<string> oldKeys) =>
+        new(oldKeys.Contains(key.Id) ? $"the access key {key.Id}" : "a new access key", key.IsDisabled ? "disabled" : "enabled");
 
     private static IEnumerable<Fact> Each(string kind, string[]? names) => (names ?? []).Select(name => new Fact($"{kind} {Quote(name)}"));
 

@@ -10,70 +10,73 @@ public static class IdentityMerge
     /// <param name="common">The last identities that both servers had. Null if they never had the same.</param>
     public static IdentityRecord Join(IdentityRecord? common, IdentityRecord first, IdentityRecord second)
     {
-        var users = Join(common?.Users, first.Users, second.Users, user => user.Id, Join);
+        var users = MergeLists(common?.Users, first.Users, second.Users, user => user.Id, MergeUser);
+        var roles = MergeLists(common?.Roles, first.AllRoles(), second.AllRoles(), role => role.Id, MergeRole);
         var joined = second with
         {
-            Accounts = Join(common?.Accounts, first.Accounts, second.Accounts, account => account, Newer),
+            Accounts = MergeLists(common?.Accounts, first.Accounts, second.Accounts, account => account, Newer),
             ManagedPolicies = Union(first.ManagedPolicies, second.ManagedPolicies, policy => policy.Arn),
             Providers = Union(first.Providers, second.Providers, provider => provider.Arn),
-            Users = OneOfEachName(users, user => (user.Account, user.Name), Join),
-            Roles = OneOfEachName(Join(common?.Roles, first.AllRoles(), second.AllRoles(), role => role.Id, Join), role => (role.Account, role.Name), Join),
+            Users = OneOfEachName(users, user => (user.Account, user.Name), MergeUser),
+            Roles = OneOfEachName(roles, role => (role.Account, role.Name), MergeRole),
         };
 
         // Members of groups are merged as ids. Each id then becomes the name of its merged user, if that still exists.
-        var names = joined.Users.ToDictionary(user => (user.Account, user.Name.ToUpperInvariant()), user => user.Name);
-        var namesById = users.ToDictionary(user => user.Id, user => names[(user.Account, user.Name.ToUpperInvariant())]);
+        var mergedNames = joined.Users.ToDictionary(user => (user.Account, user.Name.ToUpperInvariant()), user => user.Name);
+        var namesById = users.ToDictionary(user => user.Id, user => mergedNames[(user.Account, user.Name.ToUpperInvariant())]);
         var commonGroups = common is null ? null : GroupsById(common);
-        var groups = Join(commonGroups, GroupsById(first), GroupsById(second), group => $"{group.Account}/{group.Name}", Join)
+        var groups = MergeLists(commonGroups, GroupsById(first), GroupsById(second), group => $"{group.Account}/{group.Name}", MergeGroup)
             .Select(group => group with { Members = [.. group.Members.Where(namesById.ContainsKey).Select(id => namesById[id]).Distinct()] });
         return joined with { Groups = [.. groups] };
     }
 
     // Three-way merge of a user. old is the last version that both servers had, or null.
-    private static User Join(User? old, User first, User second) =>
+    private static User MergeUser(User? old, User first, User second) =>
         second with
         {
             Attached = Union(first.Attached, second.Attached, arn => arn),
             Tags = Union(first.Tags, second.Tags, tag => tag.Key.ToUpperInvariant())?.ToDictionary(),
-            Keys = Join(old?.Keys, first.Keys, second.Keys, key => key.Id, Newer),
-            Policies = Join(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
+            Keys = MergeLists(old?.Keys, first.Keys, second.Keys, key => key.Id, Newer),
+            Policies = MergeLists(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
         };
 
     // Three-way merge. The trust policy and its ids are taken together from the server that has changed them.
-    private static Role Join(Role? old, Role first, Role second)
+    private static Role MergeRole(Role? old, Role first, Role second)
     {
         var secondKeptTrust = old is not null && ComparableTrust(old) == ComparableTrust(second);
-        var trusting = secondKeptTrust ? first : second;
+        var trustSource = secondKeptTrust ? first : second;
         return second with
         {
             Attached = Union(first.Attached, second.Attached, arn => arn),
             Tags = Union(first.Tags, second.Tags, tag => tag.Key.ToUpperInvariant())?.ToDictionary(),
-            HasCurrentTrust = trusting.HasCurrentTrust,
-            Trust = trusting.Trust,
-            TrustedIds = trusting.TrustedIds,
-            NoLongerTrusted = trusting.NoLongerTrusted,
-            Policies = Join(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
+            HasCurrentTrust = trustSource.HasCurrentTrust,
+            Trust = trustSource.Trust,
+            TrustedIds = trustSource.TrustedIds,
+            NoLongerTrusted = trustSource.NoLongerTrusted,
+            Policies = MergeLists(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
             LongestSession = old?.LongestSession == second.LongestSession ? first.LongestSession : second.LongestSession,
         };
     }
 
-    private static Group Join(Group? old, Group first, Group second) =>
+    private static Group MergeGroup(Group? old, Group first, Group second) =>
         second with
         {
             Attached = Union(first.Attached, second.Attached, arn => arn),
-            Members = Join(old?.Members, first.Members, second.Members, id => id, Newer),
-            Policies = Join(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
+            Members = MergeLists(old?.Members, first.Members, second.Members, id => id, Newer),
+            Policies = MergeLists(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
         };
 
-    // Keeps all items of both servers. None was deleted: only release 0.1 had common identities, and it lacked these.
+    // Keeps all items of both servers. Deletions need no handling: only release 0.1 leaves a common version to
+    // compare with, and it had no tags, managed policies or providers.
     private static T[]? Union<T>(IEnumerable<T>? first, IEnumerable<T>? second, Func<T, string> id) => (second ?? []).UnionBy(first ?? [], id).OrNull();
 
     // Keeps the version that was changed, or the second if both were.
     private static T Newer<T>(T? old, T first, T second) => Equals(old, second) ? first : second;
 
+    /// <summary>Three-way merge of lists whose items are matched by id. Deleted items stay deleted.</summary>
     /// <param name="second">The items of the other server. Their order is kept, so that both servers get equal bytes.</param>
     /// <param name="merge">Merges the two versions of an item that both servers still have.</param>
-    private static T[] Join<T>(T[]? common, T[] first, T[] second, Func<T, string> id, Func<T?, T, T, T> merge)
+    private static T[] MergeLists<T>(T[]? common, T[] first, T[] second, Func<T, string> id, Func<T?, T, T, T> merge)
         where T : class
     {
         var commonById = (common ?? []).ToDictionary(id);
@@ -92,12 +95,12 @@ public static class IdentityMerge
     }
 
     // Merges users or roles that both servers created under one name. A single server would have only one of them.
-    private static T[] OneOfEachName<T>(T[] items, Func<T, (string Account, string Name)> name, Func<T?, T, T, T> join)
+    private static T[] OneOfEachName<T>(T[] items, Func<T, (string Account, string Name)> name, Func<T?, T, T, T> merge)
         where T : class =>
         [
             .. items
                 .GroupBy(item => (name(item).Account, name(item).Name.ToUpperInvariant()))
-                .Select(same => same.Aggregate((merged, other) => join(null, other, merged))),
+                .Select(sameName => sameName.Aggregate((merged, other) => merge(null, other, merged))),
         ];
 
     // Replaces members' names by their ids, so that a later user with the same name does not inherit the groups.

@@ -44,7 +44,7 @@ public static class IdentityRecords
     public static User? UserOfFirstAccount(this RecordSet records, string name) =>
         HeadOf(records)?.Accounts is [var first, ..] ? records.Find(Users, $"{first}/{name}") : null;
 
-    /// <param name="identities">Null removes all.</param>
+    /// <summary>Replaces all stored identities. Null removes them.</summary>
     public static RecordSet WithIdentities(this RecordSet records, IdentityRecord? identities) =>
         WithHead(records, identities)
             .WithOnly(ManagedPolicies, identities?.ManagedPolicies ?? [])
@@ -64,7 +64,7 @@ public static class IdentityRecords
 
     internal static bool ServesIamApi(this RecordSet records) => HeadOf(records) is { ServesApi: true };
 
-    // Reads the record of the accounts, which is a JSON object in format 2 and a list in format 1.
+    // Reads the record of the accounts: a JSON object in format 2, a list in format 1. Null if there is none.
     private static Head? HeadOf(RecordSet records) =>
         records.ContentOf($"{Accounts.Folder}/{AllAccounts}") switch
         {
@@ -72,7 +72,7 @@ public static class IdentityRecords
             [(byte)'{', ..] => records.Find(Heads, AllAccounts) is { Format: NewestFormat } head
                 ? head
                 : throw new IdentityException("The identities are stored in a newer format. Upgrade this server."),
-            _ => new(Format: 1, records.Find(Accounts, AllAccounts)!, ServesApi: false),
+            _ => new Head(Format: 1, records.Find(Accounts, AllAccounts)!, ServesApi: false),
         };
 
     private static RecordSet WithHead(RecordSet records, IdentityRecord? identities)
@@ -84,7 +84,7 @@ public static class IdentityRecords
 
         return FitsFirstFormat(identities)
             ? records.With(Accounts, identities.Accounts)
-            : records.With(Heads, new(NewestFormat, identities.Accounts, identities.ServesApi));
+            : records.With(Heads, new Head(NewestFormat, identities.Accounts, identities.ServesApi));
     }
 
     private static bool FitsFirstFormat(IdentityRecord identities) =>

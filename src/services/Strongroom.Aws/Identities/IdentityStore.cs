@@ -37,14 +37,17 @@ public sealed class IdentityStore(DeploymentRecords records)
     }
 
     /// <summary>Changes the identities, as <see cref="DeploymentRecords.Change"/> does. The first change starts with one new account.</summary>
-    public IdentityRecord Change(Func<IdentityRecord, IdentityRecord> change) =>
-        records
-            .Change(all =>
-            {
-                var changed = all.WithIdentities(change(all.Identities() ?? new IdentityRecord(IdentityRecord.CurrentFormat, [UniqueId.Account()], [])));
-                return changed.Find(SessionKey.Kind, SessionKey.Current) is null ? changed.With(SessionKey.Kind, SessionKey.New()) : changed;
-            })
-            .Identities()!;
+    public IdentityRecord Change(Func<IdentityRecord, IdentityRecord> change)
+    {
+        var committed = records.Change(all =>
+        {
+            var before = all.Identities() ?? new IdentityRecord(IdentityRecord.CurrentFormat, [UniqueId.Account()], Users: []);
+            var changed = all.WithIdentities(change(before));
+            var hasSessionKey = changed.Find(SessionKey.Kind, SessionKey.Current) is not null;
+            return hasSessionKey ? changed : changed.With(SessionKey.Kind, SessionKey.New());
+        });
+        return committed.Identities()!;
+    }
 
     private IdentityException Missing() =>
         new($"{records.Folder} has no copy of the accounts and users. If the deployment has a KMS, it writes the copy when it serves.");

@@ -24,17 +24,19 @@ public static class IssuerFiles
     /// <summary>Returns only the certificates of a PEM file.</summary>
     public static string CheckAuthorities(string pem)
     {
-        var found = new X509Certificate2Collection();
+        var certificates = new X509Certificate2Collection();
         try
         {
-            found.ImportFromPem(pem);
+            certificates.ImportFromPem(pem);
         }
         catch (CryptographicException)
         {
-            found.Clear(); // One damaged certificate makes the whole file invalid.
+            certificates.Clear(); // One damaged certificate makes the whole file invalid.
         }
 
-        return found.Count > 0 ? found.ExportCertificatePems() : throw IdentityException.Invalid("The CA's file must have valid certificates in PEM.");
+        return certificates.Count > 0
+            ? certificates.ExportCertificatePems()
+            : throw IdentityException.Invalid("The CA's file must have valid certificates in PEM.");
     }
 
     /// <summary>Returns the keys of a JSON Web Key Set (RFC 7517) that can verify tokens.</summary>

@@ -14,11 +14,9 @@ public sealed class KnownIdentities
     internal KnownIdentities(IdentityRecord record)
     {
         Record = record;
-        _tags = record
-            .Users.Select(user => (user.Id, user.Tags))
-            .Concat(record.AllRoles().Select(role => (role.Id, role.Tags)))
-            .Where(holder => holder.Tags is not null)
-            .ToDictionary();
+        var userTags = record.Users.Select(user => (user.Id, user.Tags));
+        var roleTags = record.AllRoles().Select(role => (role.Id, role.Tags));
+        _tags = userTags.Concat(roleTags).Where(holder => holder.Tags is not null).ToDictionary();
         foreach (var user in record.Users)
         {
             foreach (var key in user.Keys.Where(key => !key.IsDisabled))
@@ -43,7 +41,7 @@ public sealed class KnownIdentities
     /// <summary>Returns the policies of a user or role. Empty if it does not exist.</summary>
     internal Policy[] PoliciesOf(Caller caller) => PoliciesOf(caller.PrincipalId);
 
-    /// <summary>Returns null if the caller has no session policies. If one was deleted, nothing is allowed, because it may have had a Deny.</summary>
+    /// <summary>Returns the caller's session policies, or null if it has none.</summary>
     internal Policy[]? SessionPoliciesOf(Caller caller)
     {
         if (caller.Scope is null or { Policy: null, PolicyIds: null })
@@ -52,6 +50,8 @@ public sealed class KnownIdentities
         }
 
         var managed = Array.ConvertAll(caller.Scope.PolicyIds ?? [], PoliciesOf);
+
+        // A deleted policy may have had a Deny, so the session then gets an empty list, which allows nothing.
         var isAnyDeleted = managed.Any(policies => policies is []);
         return isAnyDeleted ? [] : [.. caller.Scope.ParsedPolicy, .. managed.SelectMany(policies => policies)];
     }
@@ -66,9 +66,7 @@ public sealed class KnownIdentities
         IPolicyHolder[] holders = Array.Find(record.Users, user => user.Id == id) is { } owner
             ? [owner, .. record.GroupsOf(owner)]
             : [.. record.AllRoles().Where(role => role.Id == id)];
-        return holders
-            .SelectMany(record.PoliciesOf)
-            .Select(policy => policy.Document)
-            .Concat(record.AllManagedPolicies().Where(policy => policy.Id == id).Select(policy => policy.Document));
+        var managed = record.AllManagedPolicies().Where(policy => policy.Id == id).Select(policy => policy.Document);
+        return holders.SelectMany(record.PoliciesOf).Select(policy => policy.Document).Concat(managed);
     }
 }

@@ -43,7 +43,7 @@ public static class ManagedPolicyChanges
             throw IdentityException.Limit($"There are already {MaxPolicies} managed policies, which is the maximum.");
         }
 
-        return new(account, name, UniqueId.Of("ANPA"), now, [], DefaultVersion: "", LastVersion: 0);
+        return new ManagedPolicy(account, name, UniqueId.Of("ANPA"), now, Versions: [], DefaultVersion: "", LastVersion: 0);
     }
 
     internal static IdentityRecord WithoutManagedPolicy(this IdentityRecord record, ManagedPolicy policy)
@@ -58,10 +58,8 @@ public static class ManagedPolicyChanges
             throw IdentityException.InUse("This policy has more than one version. Delete all versions except the default one first.");
         }
 
-        return record with
-        {
-            ManagedPolicies = record.AllManagedPolicies().Where(other => other.Id != policy.Id).OrNull(),
-        };
+        var remaining = record.AllManagedPolicies().Where(other => other.Id != policy.Id);
+        return record with { ManagedPolicies = remaining.OrNull() };
     }
 
     internal static ManagedPolicy WithVersion(this ManagedPolicy policy, string document, bool isDefault, DateTimeOffset now)

@@ -25,14 +25,15 @@ public static class PrincipalBinding
             ?? IdOfSession(record, stored);
     }
 
+    // Returns ROLE-ID:SESSION for arn:aws:sts::ACCOUNT:assumed-role/ROLE/SESSION. Null if there is no such role.
     private static string? IdOfSession(IdentityRecord record, string arn)
     {
-        if (arn.Split('/') is not [var type, var name, { Length: > 0 } session])
+        if (arn.Split('/') is not [var prefix, var roleName, { Length: > 0 } session])
         {
             return null;
         }
 
-        var assumed = Array.Find(record.AllRoles(), role => role.Name == name && type == $"arn:aws:sts::{role.Account}:assumed-role");
+        var assumed = Array.Find(record.AllRoles(), role => role.Name == roleName && prefix == $"arn:aws:sts::{role.Account}:assumed-role");
         return assumed is null ? null : $"{assumed.Id}:{session}";
     }
 
@@ -58,7 +59,8 @@ public static class PrincipalBinding
     public static string? IdIfDeleted(this IdentityRecord record, string arn, string? boundId) =>
         boundId is null || boundId == record.IdOf(arn) ? null : boundId;
 
-    /// <summary>Lists the principals that a stored policy shows by their ids. Its next version may keep these, so that people can save what they have read.</summary>
+    /// <summary>Lists a stored policy's deleted principals, which readers see as unique ids.</summary>
+    /// <remarks>The next version of the policy may keep these ids, so that people can save what they have read.</remarks>
     public static IEnumerable<(string Written, string Id)> FindDeleted(
         this IdentityRecord record,
         ResourcePolicy stored,
@@ -89,10 +91,10 @@ public static class PrincipalBinding
     {
         foreach (var role in record.AllRoles())
         {
-            var vacant = FindUnbound(ResourcePolicy.ParseTrust(role.Trust), role.TrustedIds).Where(name => !record.HasPrincipal(name));
-            if (vacant.Except(role.NoLongerTrusted ?? []).OrNull() is { } ended)
+            var missing = FindUnbound(ResourcePolicy.ParseTrust(role.Trust), role.TrustedIds).Where(name => !record.HasPrincipal(name));
+            if (missing.Except(role.NoLongerTrusted ?? []).OrNull() is { } newlyMissing)
             {
-                record = record.With(role with { NoLongerTrusted = [.. role.NoLongerTrusted ?? [], .. ended] });
+                record = record.With(role with { NoLongerTrusted = [.. role.NoLongerTrusted ?? [], .. newlyMissing] });
             }
         }
 

@@ -36,7 +36,7 @@ public static partial class ProviderChanges
             throw IdentityException.Limit($"The account already has {MaxProviders} providers, which is the maximum.");
         }
 
-        return new(account, url, UniqueId.Of("OIDC"), now, [], []);
+        return new OidcProvider(account, url, UniqueId.Of("OIDC"), now, Audiences: [], Thumbprints: []);
     }
 
     internal static IdentityRecord WithProvider(this IdentityRecord record, OidcProvider provider)

@@ -13,7 +13,8 @@ public static class RightsGain
     /// <summary>The <see cref="Setting"/> in which the KMS repeats the cluster's setting, for commands that run while it is stopped.</summary>
     public const string SettingName = "approve-rights";
 
-    // Writing these gives nobody the use of a key. A console login is set up only with an address, which needs the approval. All other kinds need one.
+    // Writes to all folders but these need an approval. These give nobody the use of a key, or are checked otherwise:
+    // identities are compared separately, and a console login is set up only through an approved address.
     private static readonly string[] Harmless =
     [
         "accounts",
@@ -37,7 +38,8 @@ public static class RightsGain
         "machines",
     ];
 
-    // An approved change also names its other writes of these kinds. Sessions and addresses expire meanwhile, so a repeated command would differ in them.
+    // The approval's text also lists writes to these folders that give no rights. It omits console sessions and
+    // addresses, because they expire meanwhile, and a repeated command would then get another text.
     private static readonly string[] Named = ["vault-tokens", "vault-secrets", "xks-stores"];
 
     public static bool NeedsApproval(RecordSet records) => records.Find(Setting.Kind, SettingName) is not null;
@@ -51,21 +53,21 @@ public static class RightsGain
     {
         var after = before.Apply(writes);
         var keepsIdentities = after.SharesIdentities(before);
-        var ofIdentities = keepsIdentities ? [] : OfIdentities(before.Identities(), after.Identities());
-        string[] gains = [.. ofIdentities, .. writes.Select(GainOf).OfType<string>()];
+        var identityGains = keepsIdentities ? [] : OfIdentities(before.Identities(), after.Identities());
+        string[] gains = [.. identityGains, .. writes.Select(GainOf).OfType<string>()];
         if (gains is [])
         {
             return null;
         }
 
         // An approval is found only by this text. Different changes can have the same gains, so add their steps.
-        var shown = string.Join("; ", gains);
-        var edits = keepsIdentities ? [] : IdentityDifference.Describe(before.Identities(), after.Identities(), shown);
+        var summary = string.Join("; ", gains);
+        var edits = keepsIdentities ? [] : IdentityDifference.Describe(before.Identities(), after.Identities(), summary);
         var otherWrites = writes
             .Where(write => Named.Contains(write.Path.Split('/')[0]) && GainOf(write) is null)
             .Select(write => $"{(write.Content is null ? "remove" : "write")} {RightsText.Quote(write.Path)}");
         string[] steps = [.. edits, .. otherWrites];
-        return steps is [] ? shown : $"{shown}. In detail: {string.Join("; ", steps)}";
+        return steps is [] ? summary : $"{summary}. In detail: {string.Join("; ", steps)}";
 
         string? GainOf(RecordWrite write)
         {
@@ -81,19 +83,19 @@ public static class RightsGain
             }
 
             var old = before.ContentOf(write.Path) is { } content ? JsonNode.Parse(content) : null;
-            var now = JsonNode.Parse(write.Content)!;
+            var written = JsonNode.Parse(write.Content)!;
             return folder switch
             {
-                "vault-tokens" => $"create the Vault token {now["Name"]} for {UserOf(now["UserId"])}",
-                "console-addresses" => $"create an address that logs {UserOf(now["user_id"])} in to the console",
-                "xks-stores" => OfKeyStore(old, now),
-                "settings" when $"{now["name"]}" == Setting.NewConsoleProxies =>
-                    $"let a console believe the browsers' addresses that these proxies name: {now["value"]}",
-                "settings" when $"{now["name"]}" == Setting.Proxies && AddsProxy(old, now) =>
-                    $"believe the callers' addresses that these proxies name: {now["value"]}",
+                "vault-tokens" => $"create the Vault token {written["Name"]} for {UserOf(written["UserId"])}",
+                "console-addresses" => $"create an address that logs {UserOf(written["user_id"])} in to the console",
+                "xks-stores" => OfKeyStore(old, written),
+                "settings" when $"{written["name"]}" == Setting.NewConsoleProxies =>
+                    $"let a console believe the browsers' addresses that these proxies name: {written["value"]}",
+                "settings" when $"{written["name"]}" == Setting.Proxies && AddsProxy(old, written) =>
+                    $"believe the callers' addresses that these proxies name: {written["value"]}",
                 "settings" => null,
-                "shared-settings" => ProviderIn(now) is { } provider && !JsonNode.DeepEquals(provider, ProviderIn(old))
-                    ? RightsText.OfSingleSignOn(provider, ConsoleIn(now)!["idle_minutes"], after.Identities())
+                "shared-settings" => ProviderIn(written) is { } provider && !JsonNode.DeepEquals(provider, ProviderIn(old))
+                    ? RightsText.OfSingleSignOn(provider, ConsoleIn(written)!["idle_minutes"], after.Identities())
                     : null,
                 _ => $"write {write.Path}",
             };
@@ -102,36 +104,38 @@ public static class RightsGain
         string UserOf(JsonNode? id) => Array.Find(after.Identities()?.Users ?? [], user => user.Id == $"{id}")?.Arn ?? $"{id}";
     }
 
-    // The setting's value is a list that is separated by commas.
-    private static bool AddsProxy(JsonNode? old, JsonNode now) => $"{now["value"]}".Split(',').Except($"{old?["value"]}".Split(',')).Any();
+    // Whether the setting's comma-separated list has gained an entry.
+    private static bool AddsProxy(JsonNode? old, JsonNode updated) => $"{updated["value"]}".Split(',').Except($"{old?["value"]}".Split(',')).Any();
 
-    private static string? OfKeyStore(JsonNode? old, JsonNode now)
+    // Returns null unless an external key store gets new credentials or keys, or admits more callers.
+    private static string? OfKeyStore(JsonNode? old, JsonNode updated)
     {
-        var credentials = CountAdded("Credentials");
-        var keys = CountAdded("Keys");
-        var principals = CountAdded("Principals");
+        var addedCredentials = CountAdded("Credentials");
+        var addedKeys = CountAdded("Keys");
+        var addedPrincipals = CountAdded("Principals");
 
         // An empty list of principals admits all callers.
         var wasLimited = old?["Principals"] is JsonArray { Count: > 0 };
-        var admitsMore = wasLimited && (principals > 0 || now["Principals"] is JsonArray { Count: 0 });
-        return credentials + keys > 0 || admitsMore
-            ? $"let the external key store {now["Path"]} use the keys {now["Keys"]!.ToJsonString()} for the callers {now["Principals"]!.ToJsonString()}, with {credentials} new credential(s)"
+        var admitsMore = wasLimited && (addedPrincipals > 0 || updated["Principals"] is JsonArray { Count: 0 });
+        return addedCredentials + addedKeys > 0 || admitsMore
+            ? $"let the external key store {updated["Path"]} use the keys {updated["Keys"]!.ToJsonString()} for the callers {updated["Principals"]!.ToJsonString()}, with {addedCredentials} new credential(s)"
             : null;
 
-        int CountAdded(string member) => now[member]!.AsArray().Count(item => old?[member]?.AsArray().Any(other => JsonNode.DeepEquals(item, other)) != true);
+        int CountAdded(string member) => updated[member]!.AsArray().Count(item => !WasListed(member, item));
+        bool WasListed(string member, JsonNode? item) => old?[member]?.AsArray().Any(other => JsonNode.DeepEquals(item, other)) == true;
     }
 
     private static IEnumerable<string> OfIdentities(IdentityRecord? before, IdentityRecord? after)
     {
-        var users = (before?.Users ?? []).ToDictionary(user => user.Id);
-        var roles = (before?.AllRoles() ?? []).ToDictionary(role => role.Id);
-        var oldGroups = PoliciesByMember(before);
-        var newGroups = PoliciesByMember(after);
+        var oldUsers = (before?.Users ?? []).ToDictionary(user => user.Id);
+        var oldRoles = (before?.AllRoles() ?? []).ToDictionary(role => role.Id);
+        var oldGroupPolicies = PoliciesByMember(before);
+        var newGroupPolicies = PoliciesByMember(after);
         List<(string Change, string Holder)> gains = [];
-        List<(string Change, string Holder)> limits = [];
+        List<(string Change, string Holder)> newDenials = [];
         foreach (var user in after?.Users ?? [])
         {
-            var old = users.GetValueOrDefault(user.Id);
+            var old = oldUsers.GetValueOrDefault(user.Id);
             var oldKeys = old?.Keys ?? [];
             foreach (var key in user.Keys.Where(key => !key.IsDisabled && !oldKeys.Contains(key)))
             {
@@ -141,15 +145,15 @@ public static class RightsGain
 
             ComparePolicies(
                 user.Arn,
-                old is null ? [] : [.. before!.PoliciesOf(old).Select(Label), .. oldGroups[(old.Account, old.Name)]],
-                [.. after!.PoliciesOf(user).Select(Label), .. newGroups[(user.Account, user.Name)]]
+                old is null ? [] : [.. before!.PoliciesOf(old).Select(Label), .. oldGroupPolicies[(old.Account, old.Name)]],
+                [.. after!.PoliciesOf(user).Select(Label), .. newGroupPolicies[(user.Account, user.Name)]]
             );
             CompareTags(old, user);
         }
 
         foreach (var role in after?.AllRoles() ?? [])
         {
-            var old = roles.GetValueOrDefault(role.Id);
+            var old = oldRoles.GetValueOrDefault(role.Id);
             if (old is null || MayTrustMore(old, role))
             {
                 gains.Add(($"set the trust policy {PolicyText.Format(role.Trust)}, with sessions of up to {role.LongestSession} s, of", role.Arn));
@@ -169,27 +173,27 @@ public static class RightsGain
         // join an empty group, remove that group's Deny, and still use the approval.
         if (gains is not [])
         {
-            gains.AddRange(limits);
+            gains.AddRange(newDenials);
         }
 
-        return gains.GroupBy(gain => gain.Change, gain => gain.Holder).Select(same => $"{same.Key} {string.Join(", ", same)}");
+        return gains.GroupBy(gain => gain.Change, gain => gain.Holder).Select(holders => $"{holders.Key} {string.Join(", ", holders)}");
 
         // A policy can allow by a principal's tag, and also deny by it. So each change counts.
-        void CompareTags(IIamEntity? old, IIamEntity now)
+        void CompareTags(IIamEntity? old, IIamEntity updated)
         {
-            if (TagsOf(old) != TagsOf(now))
+            if (TagsOf(old) != TagsOf(updated))
             {
-                gains.Add(($"set the tags [{TagsOf(now)}] of", now.Arn));
+                gains.Add(($"set the tags [{TagsOf(updated)}] of", updated.Arn));
             }
         }
 
         // Removing a Deny gives a right too.
-        void ComparePolicies(string holder, LabelledPolicy[] old, LabelledPolicy[] now)
+        void ComparePolicies(string holder, LabelledPolicy[] old, LabelledPolicy[] updated)
         {
-            var allowing = OnlyIn(now, old, denial: false).ToArray();
+            var allowing = OnlyIn(updated, old, denial: false).ToArray();
             gains.AddRange(allowing.Select(policy => ($"give the policy {policy} to", holder)));
-            limits.AddRange(OnlyIn(now, old, denial: true).Except(allowing).Select(policy => ($"give the policy {policy} to", holder)));
-            gains.AddRange(OnlyIn(old, now, denial: true).Select(policy => ($"take the policy {policy} from", holder)));
+            newDenials.AddRange(OnlyIn(updated, old, denial: true).Except(allowing).Select(policy => ($"give the policy {policy} to", holder)));
+            gains.AddRange(OnlyIn(old, updated, denial: true).Select(policy => ($"take the policy {policy} from", holder)));
         }
     }
 
@@ -210,6 +214,7 @@ public static class RightsGain
 
     private static string TagsOf(IIamEntity? entity) => entity?.Tags is { } tags ? string.Join(", ", tags.Select(tag => $"'{tag.Key}': '{tag.Value}'")) : "";
 
+    // Describes providers that are new, or have other keys, more audiences or another rule for the claim azp.
     private static IEnumerable<(string Change, string Holder)> OfProviders(OidcProvider[] before, OidcProvider[] after) =>
         from provider in after
         let old = Array.Find(before, other => other.Id == provider.Id && other.Arn == provider.Arn)
@@ -220,6 +225,7 @@ public static class RightsGain
         let pins = provider.Thumbprints is [] ? "" : $", trusting the thumbprints {string.Join(' ', provider.Thumbprints)}"
         select ($"accept tokens for the audiences {audiences}, signed with {keys}{authorities}{pins}, from", provider.Arn);
 
+    // Returns the policies that each user has through its groups.
     private static ILookup<(string Account, string Name), LabelledPolicy> PoliciesByMember(IdentityRecord? record) =>
         (
             from @group in record?.AllGroups() ?? []

@@ -21,7 +21,7 @@ public static class RightsText
         return $"{Quote(certificate.Subject)} (SHA-256 fingerprint {fingerprint})";
     }
 
-    /// <param name="pem">Null: the CAs that the machine trusts, for which the text is empty.</param>
+    /// <summary>Returns a clause that lists the CAs, or "" for null, which means the machine's own CAs.</summary>
     internal static string OfAuthorities(string? pem)
     {
         if (pem is null)
@@ -29,11 +29,11 @@ public static class RightsText
             return "";
         }
 
-        var found = new X509Certificate2Collection();
+        var certificates = new X509Certificate2Collection();
         try
         {
-            found.ImportFromPem(pem);
-            return $", trusting the CAs [{string.Join(", ", found.Select(OfCertificate))}]";
+            certificates.ImportFromPem(pem);
+            return $", trusting the CAs [{string.Join(", ", certificates.Select(OfCertificate))}]";
         }
         catch (CryptographicException)
         {
@@ -41,7 +41,7 @@ public static class RightsText
         }
         finally
         {
-            foreach (var certificate in found)
+            foreach (var certificate in certificates)
             {
                 certificate.Dispose();
             }
@@ -51,14 +51,14 @@ public static class RightsText
     /// <summary>Names each key that can verify tokens.</summary>
     internal static string OfKeySet(string json)
     {
-        var set = $"the key set with the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(json)))}";
+        var keySetText = $"the key set with the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(json)))}";
         try
         {
             var keys =
                 from key in IssuerFiles.ReadKeys(json)
                 let thumbprint = Base64Url.EncodeToString(key.ComputeJwkThumbprint())
                 select $"{key.Kty} {Quote(key.Kid ?? "")} (RFC 7638 thumbprint {thumbprint})";
-            return $"the keys [{string.Join(", ", keys)}] of {set}";
+            return $"the keys [{string.Join(", ", keys)}] of {keySetText}";
         }
         catch (Exception unreadable) when (unreadable is IdentityException or ArgumentException)
         {
@@ -66,7 +66,7 @@ public static class RightsText
         }
     }
 
-    /// <summary>Describes single sign-on for approval, with a hash of the secret, which can verify ID tokens.</summary>
+    /// <summary>Describes single sign-on for approval. The client secret is shown only as a hash.</summary>
     internal static string OfSingleSignOn(JsonNode provider, JsonNode? idleMinutes, IdentityRecord? identities)
     {
         var roles = (provider["roles"] as JsonArray ?? []).Select(pair => $"the group {Show(pair?["group"])} gets {RoleOf(pair?["role_id"])}");
@@ -76,7 +76,7 @@ public static class RightsText
             + $"the scopes {Show(provider["scopes"])}, names from {names}, and groups from the claim {Show(provider["groups_claim"])}"
             + $"{OfAuthorities((string?)provider["authorities"])}: {string.Join(", or else ", roles)}. Sessions end after {idleMinutes?.ToJsonString()} idle minutes";
 
-        // Without the prefix, the hash of a long secret would be its HMAC key (RFC 2104, section 2).
+        // The secret can verify ID tokens. Without the prefix, a long secret's hash is its HMAC key (RFC 2104, 2).
         static string HashOf(JsonNode value) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"client-secret:{value}")));
 
         static string Show(JsonNode? value) => Quote($"{value}");

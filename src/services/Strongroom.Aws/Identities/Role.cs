@@ -48,10 +48,13 @@ public sealed record Role(string Account, string Name, string Id, DateTimeOffset
     public bool HasCurrentTrust { get; init; }
 
     /// <inheritdoc cref="StatementCheck.FindIdle"/>
-    public IEnumerable<string> FindIdleTrust() =>
-        StatementCheck
-            .FindIdle([.. ResourcePolicy.ParseTrust(Trust).Statements], admitsProviders: true)
-            .Concat(!HasCurrentTrust && ReadTrust().Providers.Any() ? [$"its Federated principals are not admitted, because {EarlierTrust}"] : []);
+    public IEnumerable<string> FindIdleTrust()
+    {
+        var idle = StatementCheck.FindIdle([.. ResourcePolicy.ParseTrust(Trust).Statements], admitsProviders: true);
+        var ignoresProviders = !HasCurrentTrust && ReadTrust().Providers.Any();
+        return ignoresProviders ? idle.Append($"its Federated principals are not admitted, because {EarlierTrust}") : idle;
+    }
 
+    /// <summary>Returns the trust policy in effect: bound to unique ids, without Allows for missing principals.</summary>
     internal ResourcePolicy ReadTrust() => ResourcePolicy.ParseTrust(Trust).WithoutAllowing(NoLongerTrusted ?? []).With(TrustedIds ?? []);
 }

@@ -47,7 +47,8 @@ public static class RoleChanges
         var created = new Role(account, name, UniqueId.Of("AROA"), now, trust, [], maxSession) { Path = IdentityChanges.CheckPath(path) };
 
         // The new role is added before its trust policy is bound, because a role may trust itself.
-        return record.EndVacantTrust().With(record.With(created).Trusting(created, exempt: []));
+        var cleaned = record.EndVacantTrust();
+        return cleaned.With(record.With(created).Trusting(created, exempt: []));
     }
 
     /// <summary>Changes a role's trust policy and the maximum duration of its sessions. Existing sessions continue.</summary>
@@ -121,6 +122,7 @@ public static class RoleChanges
         }
     }
 
+    // Validates the trust policy, and returns the unique ids of its principals by ARN. Exempt ones need not exist.
     private static Dictionary<string, string> BindTrust(this IdentityRecord record, Role role, IEnumerable<string> exempt)
     {
         var trust = ResourcePolicy.ParseNewTrust(role.Trust);
@@ -131,12 +133,14 @@ public static class RoleChanges
 
         try
         {
-            // A provider's name is its URL, which means the same issuer later. So an Allow may name one before it is registered.
-            return record.Bind(trust.Principals.Except(exempt).Concat(record.FindUnregistered(trust).Intersect(trust.Denied)));
+            // An Allow may name a provider before it is registered, because its URL will mean the same issuer later.
+            // A Deny may not, so Bind gets those providers and refuses them.
+            var unregisteredInDenials = record.FindUnregistered(trust).Intersect(trust.Denied);
+            return record.Bind(trust.Principals.Except(exempt).Concat(unregisteredInDenials));
         }
         catch (PolicyException unknown)
         {
-            // Terraform repeats a call that fails with AWS's words, until it has created the principal.
+            // Terraform retries after a message with this prefix, until it has created the principal.
             throw new PolicyException($"Invalid principal in policy. {unknown.Message}", unknown);
         }
     }

@@ -4,9 +4,7 @@ using Strongroom.Files;
 
 namespace Strongroom.Aws.Identities;
 
-/// <summary>
-/// A file with one record, encrypted under a key in the same folder. Commands change the file while a server reads it in another process.
-/// </summary>
+/// <summary>One record in a file, encrypted under a key in the same folder. Several processes can use it.</summary>
 /// <param name="folder">Created if it does not exist.</param>
 /// <param name="name">Name of the file. It is part of the encryption, so a renamed file can't be decrypted.</param>
 /// <param name="format">The format number that this version supports.</param>
@@ -43,7 +41,7 @@ public class SealedFile<T>(string folder, string name, JsonTypeInfo<T> type, Fun
     public T Change(Func<T?, T> change)
     {
         Directory.CreateDirectory(folder, OwnerOnly | UnixFileMode.UserExecute);
-        using var held = FileLock.Take(_file + ".lock");
+        using var fileLock = FileLock.Take(_file + ".lock");
         var changed = change(Read());
         using var root = ServerRoot.OpenOrCreate(_root);
         DurableFile.Replace(_file, root.Seal(name, JsonSerializer.SerializeToUtf8Bytes(changed, type)), OwnerOnly);

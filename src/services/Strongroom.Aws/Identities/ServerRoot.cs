@@ -32,7 +32,7 @@ public sealed class ServerRoot : IDisposable
         if (!File.Exists(file))
         {
             // If the first two commands run at the same time, one must not replace the key that the other has already used.
-            using var held = FileLock.Take(file + ".lock");
+            using var fileLock = FileLock.Take(file + ".lock");
             if (!File.Exists(file))
             {
                 DurableFile.Replace(file, RandomNumberGenerator.GetBytes(KeySize), OwnerOnly);

@@ -7,8 +7,7 @@ namespace Strongroom.Aws.Identities;
 /// <summary>
 /// Issues the temporary credentials of GetSessionToken and AssumeRole. The server does not store them: the token itself contains the
 /// session's secret, encrypted under the deployment's <see cref="SessionKey"/>. So every server accepts it.
-/// A session ends when it expires. It also ends when the access key is deleted
-/// that began it, directly or through other sessions. A role's session also ends when the role is deleted.
+/// A session ends when it expires, or when its role or its original access key is deleted.
 /// </summary>
 internal sealed class SessionTokens(IdentityStore identities)
 {
@@ -83,11 +82,13 @@ internal sealed class SessionTokens(IdentityStore identities)
 
         var unexpired = records.All(SessionKey.Kind).Where(key => !HasPassed(key.Expires));
         SessionKey[] valid = [.. unexpired.OrderByDescending(key => key.Name == SessionKey.Current)];
-        return _keys = new(records, Array.ConvertAll(valid, key => new ServerRoot(key.Key)), valid.Min(key => key.Expires));
+        var ciphers = Array.ConvertAll(valid, key => new ServerRoot(key.Key));
+        return _keys = new TokenKeys(records, ciphers, Until: valid.Min(key => key.Expires));
 
         bool HasPassed(DateTimeOffset? time) => time is not null && now >= time;
     }
 
+    // Tries each key and both token formats, and caches the session. Returns null if the token is not valid.
     private static Session? Decrypt(TokenKeys keys, string token)
     {
         var content = new byte[token.Length];

@@ -18,7 +18,7 @@ public sealed class SharedKeyUses(DeploymentRecords records)
 
     internal sealed record Entry(string AccessKeyId, AccessKeyUse Use);
 
-    /// <summary>Returns the uses by the id of the access key. Another machine's can be 15 minutes too early.</summary>
+    /// <summary>Returns the last uses by access key id. Those from other machines can be 15 minutes behind.</summary>
     /// <exception cref="IdentityException">The records can't be read.</exception>
     public IReadOnlyDictionary<string, AccessKeyUse> Read()
     {
@@ -34,7 +34,7 @@ public sealed class SharedKeyUses(DeploymentRecords records)
         return uses;
     }
 
-    /// <param name="canShare">Whether the KMS serves.</param>
+    /// <summary>Shares this machine's uses once a minute, if <paramref name="canShare"/> says the KMS serves.</summary>
     public Task RunAsync(Func<bool> canShare, TimeProvider time, CancellationToken stop) =>
         Background.RepeatAsync(
             TimeSpan.FromMinutes(1),
@@ -61,10 +61,10 @@ public sealed class SharedKeyUses(DeploymentRecords records)
     /// <summary>Deletes the uses of deleted keys and tokens, and adds local uses that are sufficiently newer.</summary>
     internal static RecordSet Merge(RecordSet all, IReadOnlyDictionary<string, AccessKeyUse> local)
     {
-        var keys = (all.Identities()?.Users ?? []).SelectMany(user => user.Keys, (_, key) => key.Id).ToHashSet();
-        keys.UnionWith(all.All(VaultToken.Kind).Select(token => token.UseId));
-        var merged = all.Without(Kind, entry => !keys.Contains(entry.AccessKeyId));
-        foreach (var (id, use) in local.Where(entry => keys.Contains(entry.Key)))
+        var existingIds = (all.Identities()?.Users ?? []).SelectMany(user => user.Keys, (_, key) => key.Id).ToHashSet();
+        existingIds.UnionWith(all.All(VaultToken.Kind).Select(token => token.UseId));
+        var merged = all.Without(Kind, entry => !existingIds.Contains(entry.AccessKeyId));
+        foreach (var (id, use) in local.Where(entry => existingIds.Contains(entry.Key)))
         {
             if (all.Find(Kind, id) is not { } stored || use.Time - stored.Use.Time >= Precision)
             {

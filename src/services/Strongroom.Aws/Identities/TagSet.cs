@@ -18,7 +18,8 @@ internal static partial class TagSet
         Dictionary<string, string> all = new(StringComparer.OrdinalIgnoreCase);
         foreach (var (key, value) in added)
         {
-            if (key.Length is 0 or > 128 || value.Length > 256 || !Letters().IsMatch(key + value) || key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase))
+            var hasValidLengths = key.Length is > 0 and <= 128 && value.Length <= 256;
+            if (!hasValidLengths || !Letters().IsMatch(key + value) || key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase))
             {
                 throw IdentityException.Invalid(
                     $"Tag {all.Count + 1} is not valid. Keys have 1 to 128 letters, digits, spaces and _.:/=+-@, and values up to 256. Keys can't begin with aws:."
@@ -33,7 +34,7 @@ internal static partial class TagSet
 
         foreach (var (key, value) in tags ?? [])
         {
-            all.TryAdd(key, value);
+            all.TryAdd(key, value); // An added tag wins over the old one with its key.
         }
 
         return all.Count <= MaxTags ? Sorted(all) : throw IdentityException.Limit($"There would be {all.Count} tags, but the maximum is {MaxTags}.");
@@ -43,11 +44,11 @@ internal static partial class TagSet
         Sorted((tags ?? []).Where(tag => !keys.Contains(tag.Key, StringComparer.OrdinalIgnoreCase)));
 
     /// <summary>Sets a condition key for each tag, such as aws:PrincipalTag/team.</summary>
-    public static void SetTags(this Dictionary<string, string[]> context, string family, Dictionary<string, string>? tags)
+    public static void SetTags(this Dictionary<string, string[]> context, string prefix, Dictionary<string, string>? tags)
     {
         foreach (var (key, value) in tags ?? Enumerable.Empty<KeyValuePair<string, string>>())
         {
-            context[$"{family}/{key}"] = [value];
+            context[$"{prefix}/{key}"] = [value];
         }
     }
 

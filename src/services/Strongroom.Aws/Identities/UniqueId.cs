@@ -17,7 +17,7 @@ public static class UniqueId
 
     public static AccessKey AccessKey(DateTimeOffset now) => new(OfAccessKey("AKIA"), Secret(), now);
 
-    /// <summary>The id ends with a checksum. By it, development mode tells issued credentials from dummies, even after their deletion.</summary>
+    /// <summary>Ends with a checksum, so that development mode can tell even a deleted key from a dummy.</summary>
     internal static string OfAccessKey(string prefix) => WithChecksum(Of(prefix));
 
     /// <summary>Whether any deployment since release 0.8.0 has issued this access key id. This authenticates nobody.</summary>
@@ -29,6 +29,7 @@ public static class UniqueId
 
     internal static string Account() => RandomNumberGenerator.GetInt32(1, int.MaxValue).ToString("D12", CultureInfo.InvariantCulture);
 
+    // Replaces the id's last characters with the checksum of the others.
     private static string WithChecksum(string id)
     {
         var body = id[..^ChecksumLength];

@@ -27,11 +27,11 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
 
     /// <summary>Runs a call and logs it. The call does not begin if there is no room for its event.</summary>
     /// <param name="call">Adds its outcome to the event.</param>
-    public async Task<T> RunAsync<T>(JsonObject logged, Func<Task<T>> call)
+    public async Task<T> RunAsync<T>(JsonObject trailEvent, Func<Task<T>> call)
     {
-        using var place = Open().Promise(JsonText.Bytes(logged).Length + MaxOutcomeLength);
+        using var reserved = Open().Promise(JsonText.Bytes(trailEvent).Length + MaxOutcomeLength);
         var result = await call();
-        place.Append(JsonText.Bytes(logged));
+        reserved.Append(JsonText.Bytes(trailEvent));
         return result;
     }
 
@@ -57,7 +57,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
     /// <summary>Reserves room for the event of a call that is about to change something.</summary>
     public void Reserve(ServedCall call) => call.Place = Open().Promise(Write(call).Length + MaxOutcomeLength);
 
-    /// <summary>Logs a call once, unless its API has logged it. An unsigned call is logged if it begins a session or is refused.</summary>
+    /// <summary>Logs a call, unless it is already logged, or is unsigned and succeeded without a session.</summary>
     public async Task WriteAsync(ServedCall call)
     {
         using var reserved = call.Place;
@@ -81,7 +81,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
                 reserved.Append(Write(call));
             }
         }
-        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException && call.Error is not null)
+        catch (Exception failed) when ((failed is IOException or UnauthorizedAccessException) && call.Error is not null)
         {
             // The call is refused anyway, and its own error says more.
         }
@@ -99,8 +99,8 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
     {
         if (text is not null)
         {
-            var cutSplitsPair = text.Length > MaxText && char.IsLowSurrogate(text[MaxText]);
-            var length = cutSplitsPair ? MaxText - 1 : Math.Min(text.Length, MaxText);
+            var wouldSplitSurrogates = text.Length > MaxText && char.IsLowSurrogate(text[MaxText]);
+            var length = wouldSplitSurrogates ? MaxText - 1 : Math.Min(text.Length, MaxText);
             json.WriteString(name, text[..length]);
         }
     }

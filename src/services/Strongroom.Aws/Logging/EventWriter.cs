@@ -36,7 +36,7 @@ public static class EventWriter
 
     public static string TimeText(DateTimeOffset time) => Format(time, stackalloc char[RoundTripLength]).ToString();
 
-    // Formats with milliseconds: cuts four digits from the format O (…ss.fffffffZ), which is the fastest.
+    // Returns …ss.fffZ. Format O (…ss.fffffffZ) is the fastest, so use it and cut off four digits.
     private static ReadOnlySpan<char> Format(DateTimeOffset time, Span<char> text)
     {
         time.UtcDateTime.TryFormat(text, out _, "O", CultureInfo.InvariantCulture);

@@ -23,7 +23,8 @@ public static class TrailMembers
         return JsonNode.Parse(bytes.ToArray())!.AsObject();
     }
 
-    /// <summary>Returns only the ids in a CloudHSM answer. The rest can be long, or have an activation code.</summary>
+    /// <summary>Returns only the ids in a CloudHSM answer: {"Hsm": {"HsmId": …}} becomes {"hsmId": …}.</summary>
+    /// <remarks>The rest can be long, or contain an activation code.</remarks>
     public static JsonObject IdsIn(JsonObject output) =>
         new(
             from member in output
@@ -33,20 +34,20 @@ public static class TrailMembers
         );
 
     /// <summary>Writes the members into the current object. Their names begin with a small letter, as in CloudTrail.</summary>
-    /// <param name="isResponse">Whether it belongs to a response. In requests, the names at deeper levels are spelled as in the API.</param>
+    /// <param name="isResponse">In responses, nested names begin with a small letter too. In requests they don't.</param>
     public static void Write(Utf8JsonWriter json, JsonObject members, Shape shape, bool isResponse)
     {
-        Span<char> spelled = stackalloc char[64];
-        for (var at = 0; at < members.Count; at++)
+        Span<char> camelCase = stackalloc char[64];
+        for (var i = 0; i < members.Count; i++)
         {
-            var (name, value) = members.GetAt(at);
-            var isRepeated = isResponse && NotRepeated.Contains(name);
-            if (value is not null && !isRepeated && shape.Members.TryGetValue(name, out var member) && IsShown(member))
+            var (name, value) = members.GetAt(i);
+            var isOmitted = isResponse && NotRepeated.Contains(name);
+            if (value is not null && !isOmitted && shape.Members.TryGetValue(name, out var memberShape) && IsShown(memberShape))
             {
-                name.CopyTo(spelled);
-                spelled[0] = char.ToLowerInvariant(name[0]);
-                json.WritePropertyName(spelled[..name.Length]);
-                WriteValue(json, value, member, isResponse);
+                name.CopyTo(camelCase);
+                camelCase[0] = char.ToLowerInvariant(name[0]);
+                json.WritePropertyName(camelCase[..name.Length]);
+                WriteValue(json, value, memberShape, isResponse);
             }
         }
     }
@@ -64,11 +65,11 @@ public static class TrailMembers
                 json.WriteStartObject();
                 foreach (var (name, inner) in members)
                 {
-                    var member = shape.Kind == ShapeKind.Map ? shape.Item! : shape.Members[name];
-                    if (IsShown(member))
+                    var memberShape = shape.Kind == ShapeKind.Map ? shape.Item! : shape.Members[name];
+                    if (IsShown(memberShape))
                     {
                         json.WritePropertyName(name);
-                        WriteValue(json, inner!, member, isResponse);
+                        WriteValue(json, inner!, memberShape, isResponse);
                     }
                 }
 

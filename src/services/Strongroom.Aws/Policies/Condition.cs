@@ -25,8 +25,11 @@ internal sealed class Condition
 
     /// <exception cref="PolicyException">The operator, the key or a value is not supported.</exception>
     public Condition(string name, string key, string[] wanted)
-        : this(name, key, wanted, TypedText.Normalize) =>
-        _exact = wanted.Append(key).All(text => TypedText.Normalize(text) == text) ? null : new(name, key, wanted, text => text);
+        : this(name, key, wanted, TypedText.Normalize)
+    {
+        var isNormalized = wanted.Append(key).All(text => TypedText.Normalize(text) == text);
+        _exact = isNormalized ? null : new Condition(name, key, wanted, normalize: text => text);
+    }
 
     private Condition(string name, string key, string[] wanted, Converter<string, string> normalize)
     {
@@ -129,8 +132,8 @@ internal sealed class Condition
     }
 
     /// <summary>
-    /// Texts that look the same can name different things, such as two branches. So a Deny or an exclusion also applies to the other Unicode forms, and an
-    /// Allow only to the form that it names.
+    /// Evaluates the condition. Unicode forms that look the same can name different things, such as two Git branches.
+    /// So a Deny or an exclusion applies to all forms, but an Allow only to the form in which it is written.
     /// </summary>
     public bool Holds(PolicyRequest request, bool isDenial)
     {
@@ -153,7 +156,7 @@ internal sealed class Condition
     /// <summary>Whether the condition of a Deny holds if its key has these values.</summary>
     public bool HoldsFor(string[] values) => Holds(new Dictionary<string, string[]> { [Key] = values }, isDenial: true);
 
-    // Whether the policy's value suits the operator. The operator Null (_operator is null) takes true or false.
+    // The operator Null takes true or false. A value with a variable can't be checked before it is expanded.
     private bool CanCompare(string wanted) =>
         _operator is null ? bool.TryParse(wanted, out _) : wanted.Contains("${", StringComparison.Ordinal) || _operator.Takes(wanted);
 
@@ -181,12 +184,16 @@ internal sealed class Condition
         return NeedsAll(isDenial) ? values.All(value => Accepts(value, context)) : values.Any(value => Accepts(value, context));
     }
 
-    // Names that differ only in upper and lower case are one key, so a client could try to hide a value behind another one. Therefore one
-    // matching value is enough to deny a request, but all values must match to allow it. The same holds for a list and an operator such as StringNotEquals.
-    private bool NeedsAll(bool isDenial) => _isNamedByClient || NeedsNoMatch ? !isDenial : _quantifier == Quantifier.AllValues;
+    // Whether all of the request's values must pass the comparison, or only one. A client could hide a value behind
+    // another one: in names that differ only in case, or in a list under an operator such as StringNotEquals.
+    // In those cases, one value is enough for a Deny, but an Allow needs all.
+    private bool NeedsAll(bool isDenial) => (_isNamedByClient || NeedsNoMatch) ? !isDenial : _quantifier == Quantifier.AllValues;
 
-    private bool Accepts(string value, IReadOnlyDictionary<string, string[]> context) =>
-        _operator!.IsNegated != (Matches(value, context) || MatchesAsStored(value, context));
+    private bool Accepts(string value, IReadOnlyDictionary<string, string[]> context)
+    {
+        var matches = Matches(value, context) || MatchesAsStored(value, context);
+        return IsNegated ? !matches : matches;
+    }
 
     // Policies of earlier releases name the partition aws in every region, so an ARN also matches in that form.
     private bool MatchesAsStored(string value, IReadOnlyDictionary<string, string[]> context)

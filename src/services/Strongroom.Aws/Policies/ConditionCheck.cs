@@ -7,6 +7,7 @@ internal static class ConditionCheck
 
     public static string? FindImpossible(Condition[] conditions)
     {
+        // These conditions hold only if the request has a value that matches.
         foreach (var condition in conditions.Where(item => item is { IsNegated: false, NeedsValue: true, Wanted: not [] }))
         {
             if (Array.TrueForAll(condition.Wanted, wanted => !CanMatch(condition, wanted)))
@@ -18,7 +19,7 @@ internal static class ConditionCheck
         var contradictory = conditions
             .Where(item => !item.HasVariables)
             .GroupBy(item => item.Key, StringComparer.OrdinalIgnoreCase)
-            .FirstOrDefault(same => Contradict(same.Key, [.. same]));
+            .FirstOrDefault(onSameKey => Contradict(onSameKey.Key, [.. onSameKey]));
         return contradictory is null ? null : $"no value of {contradictory.Key} meets all its conditions. Write one statement for each alternative";
     }
 
@@ -42,6 +43,7 @@ internal static class ConditionCheck
     private static bool IsIncompleteArn(Condition condition, string wanted) =>
         condition.Comparison.StartsWith("Arn", StringComparison.Ordinal) && Wildcards.ArnParts(wanted).Length < 6;
 
+    // Whether any value that the key can have could match this value of the policy. True in doubt.
     private static bool CanMatch(Condition condition, string wanted)
     {
         if (IsIncompleteArn(condition, wanted))

@@ -196,7 +196,7 @@ public static class ConditionKeys
             ["aws:UserAgent"] = string.IsNullOrEmpty(origin.UserAgent) ? [] : [origin.UserAgent],
         };
 
-    // Such as s3:prefix, or token.actions.githubusercontent.com:sub of an identity provider.
+    // Whether the key is of another service (s3:prefix) or of a provider (token.actions.githubusercontent.com:sub).
     private static bool IsOfOtherService(string key) =>
         key.Split(':', 2) is [{ Length: > 0 } service, { Length: > 0 }]
         && !OwnServices.Contains(service)

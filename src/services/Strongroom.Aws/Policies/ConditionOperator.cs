@@ -21,14 +21,9 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
         AddPair("ArnEquals", "ArnNotEquals", MatchArn, _ => true);
         Add("StringEquals", "StringNotEquals", (value, wanted) => value == wanted, _ => true);
         Add("StringEqualsIgnoreCase", "StringNotEqualsIgnoreCase", (value, wanted) => value.Equals(wanted, StringComparison.OrdinalIgnoreCase), _ => true);
-        Add(
-            "IpAddress",
-            "NotIpAddress",
-            (value, wanted) => IPAddress.TryParse(value, out var address) && Network(wanted) is { } network && network.Contains(address),
-            wanted => Network(wanted) is not null
-        );
-        Add("NumericEquals", "NumericNotEquals", (value, wanted) => Compare(Number, value, wanted) == 0, wanted => Number(wanted) is not null);
-        Add("DateEquals", "DateNotEquals", (value, wanted) => Compare(Date, value, wanted) == 0, wanted => Date(wanted) is not null);
+        Add("IpAddress", "NotIpAddress", IsInNetwork, wanted => Network(wanted) is not null);
+        Add("NumericEquals", "NumericNotEquals", (value, wanted) => Compare(Number, value, wanted) == 0, IsNumber);
+        Add("DateEquals", "DateNotEquals", (value, wanted) => Compare(Date, value, wanted) == 0, IsDate);
         Add("BinaryEquals", negated: null, (value, wanted) => value == wanted, _ => true);
         Add("Bool", negated: null, (value, wanted) => value.Equals(wanted, StringComparison.OrdinalIgnoreCase), wanted => bool.TryParse(wanted, out _));
         (string Name, Func<int, bool> Holds)[] orders =
@@ -40,17 +35,16 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
         ];
         foreach (var (name, holds) in orders)
         {
-            Add(
-                "Numeric" + name,
-                negated: null,
-                (value, wanted) => Compare(Number, value, wanted) is { } order && holds(order),
-                wanted => Number(wanted) is not null
-            );
-            Add("Date" + name, negated: null, (value, wanted) => Compare(Date, value, wanted) is { } order && holds(order), wanted => Date(wanted) is not null);
+            Add("Numeric" + name, negated: null, (value, wanted) => Compare(Number, value, wanted) is { } order && holds(order), IsNumber);
+            Add("Date" + name, negated: null, (value, wanted) => Compare(Date, value, wanted) is { } order && holds(order), IsDate);
         }
 
         return all;
 
+        static bool IsNumber(string text) => Number(text) is not null;
+        static bool IsDate(string text) => Date(text) is not null;
+
+        // Adds an operator that compares with the policy's value after its variables are expanded.
         void Add(string name, string? negated, Func<string, string, bool> matches, Func<string, bool> takes) =>
             AddPair(name, negated, (value, wanted, context) => Wildcards.Expand(wanted, context) is { } expanded && matches(value, expanded), takes);
 
@@ -71,6 +65,9 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
         var patterns = Wildcards.ArnParts(wanted);
         return parts.Length == 6 && patterns.Length == 6 && parts.Zip(patterns).All(pair => Wildcards.Match(pair.Second, pair.First, context));
     }
+
+    private static bool IsInNetwork(string value, string wanted) =>
+        IPAddress.TryParse(value, out var address) && Network(wanted) is { } network && network.Contains(address);
 
     private static IPNetwork? Network(string text)
     {

@@ -3,7 +3,7 @@ namespace Strongroom.Aws.Policies;
 /// <summary>Says in words what a valid condition requires.</summary>
 internal static class ConditionWords
 {
-    // By the end of the operator's name. The first row that fits counts.
+    // An operator gets the words of the first row whose ending its name has.
     private static readonly (string Ending, string Words)[] Comparisons =
     [
         ("NotEqualsIgnoreCase", "is, in any case, not"),
@@ -24,22 +24,22 @@ internal static class ConditionWords
         ("", "is"),
     ];
 
-    public static string Of(string name, string key, string[] wanted)
+    public static string Of(string operatorName, string key, string[] wanted)
     {
         const string IfExists = "IfExists";
-        var subject = name.Split(':')[0] switch
+        var subject = operatorName.Split(':')[0] switch
         {
             "ForAnyValue" => $"a value of {key}",
             "ForAllValues" => $"each value of {key}",
             _ => key,
         };
-        var comparison = name.Split(':')[^1].Replace(IfExists, "", StringComparison.Ordinal);
+        var comparison = operatorName.Split(':')[^1].Replace(IfExists, "", StringComparison.Ordinal);
         if (comparison == "Null")
         {
             return $"{key} is {string.Join(" or ", wanted.Select(value => bool.Parse(value) ? "missing" : "present"))}";
         }
 
-        var orMissing = name.EndsWith(IfExists, StringComparison.Ordinal) ? "is missing or " : "";
+        var orMissing = operatorName.EndsWith(IfExists, StringComparison.Ordinal) ? "is missing or " : "";
         var words = Array.Find(Comparisons, row => comparison.EndsWith(row.Ending, StringComparison.Ordinal)).Words;
         return $"{subject} {orMissing}{words} {string.Join(" or ", wanted.Select(value => $"\"{value}\""))}";
     }

@@ -62,7 +62,7 @@ public sealed class Policy
         var last = _rewritten;
         if (last?.Outlook != outlook)
         {
-            last = new(outlook, For([this], outlook));
+            last = new Rewritten(outlook, For([this], outlook));
             _rewritten = last;
         }
 

@@ -3,9 +3,9 @@ using System.Text.Json;
 namespace Strongroom.Aws.Policies;
 
 /// <summary>Reads policy documents. Refuses everything that it does not know.</summary>
-/// <param name="longest">Maximum number of characters in a document, without white space.</param>
+/// <param name="maxLength">Maximum number of characters in a document, without white space.</param>
 /// <param name="isOfResource">True for a resource's policy, which has principals. False for a user's.</param>
-internal sealed class PolicyReader(int longest, bool isOfResource)
+internal sealed class PolicyReader(int maxLength, bool isOfResource)
 {
     private const int DeepestDocument = 8;
     private static readonly string[] StatementMembers = ["Sid", "Effect", "Action", "NotAction", "Resource", "NotResource", "Condition"];
@@ -13,10 +13,10 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
     public Statement[] Read(string document)
     {
         // Most documents are far shorter, so their characters need not be counted.
-        var length = document.Length > longest ? ResourcePolicy.LengthOf(document) : document.Length;
-        if (length > longest)
+        var length = document.Length > maxLength ? ResourcePolicy.LengthOf(document) : document.Length;
+        if (length > maxLength)
         {
-            throw new PolicyException($"It has {length} characters without white space; at most {longest} are allowed.");
+            throw new PolicyException($"It has {length} characters without white space; at most {maxLength} are allowed.");
         }
 
         try
@@ -29,13 +29,13 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
             }
 
             var statements = root.TryGetValue("Statement", out var stated) ? stated : throw new PolicyException("Statement is missing.");
-            var isCurrent = version.ValueKind == JsonValueKind.String && version.ValueEquals("2012-10-17");
+            var allowsVariables = version.ValueKind == JsonValueKind.String && version.ValueEquals("2012-10-17");
             JsonElement[] all = statements.ValueKind == JsonValueKind.Array ? [.. statements.EnumerateArray()] : [statements];
-            return [.. all.Select(statement => ReadStatement(statement) with { AllowsVariables = isCurrent })];
+            return [.. all.Select(statement => ReadStatement(statement) with { AllowsVariables = allowsVariables })];
         }
-        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException) // the second one: half a surrogate pair
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException)
         {
-            // .NET counts from 0, and editors from 1.
+            // InvalidOperationException means half of a surrogate pair. .NET counts lines from 0, and editors from 1.
             var place = malformed is JsonException { LineNumber: { } line } ? $"line {line + 1}: " : "";
             var cause = malformed.Message.Split(" LineNumber:")[0].Replace(" Change the reader options.", "", StringComparison.Ordinal);
             throw new PolicyException($"It is not valid JSON: {place}{cause}", malformed);
@@ -70,23 +70,25 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
     // {"AWS": …} has accounts and users, and "*" is everybody. Others, such as AWS's services, can't call this server.
     private static Principals ReadPrincipals(Dictionary<string, JsonElement> members)
     {
-        var except = members.ContainsKey("NotPrincipal");
-        if (except == members.ContainsKey("Principal"))
+        var isNotPrincipal = members.ContainsKey("NotPrincipal");
+        if (isNotPrincipal == members.ContainsKey("Principal"))
         {
             throw new PolicyException("A statement needs either Principal or NotPrincipal.");
         }
 
-        var named = members[except ? "NotPrincipal" : "Principal"];
-        if (named.ValueKind != JsonValueKind.Object)
+        var principal = members[isNotPrincipal ? "NotPrincipal" : "Principal"];
+        if (principal.ValueKind != JsonValueKind.Object)
         {
-            return Text(named, "Principal") == "*" ? new Principals(["*"], except) : throw new PolicyException("""Principal is "*" or {"AWS": …}.""");
+            return Text(principal, "Principal") == "*"
+                ? new Principals(["*"], isNotPrincipal)
+                : throw new PolicyException("""Principal is "*" or {"AWS": …}.""");
         }
 
-        var ofAws = named.EnumerateObject().Where(kind => kind.Name == "AWS").SelectMany(kind => Texts(kind.Value, kind.Name));
-        return new Principals([.. ofAws.Select(Partitions.Stored)], except)
+        var awsNames = principal.EnumerateObject().Where(kind => kind.Name == "AWS").SelectMany(kind => Texts(kind.Value, kind.Name));
+        return new Principals([.. awsNames.Select(Partitions.Stored)], isNotPrincipal)
         {
-            Federated = named.TryGetProperty("Federated", out var providers) ? ReadProviders(providers) : [],
-            OtherKinds = [.. named.EnumerateObject().Select(kind => kind.Name).Where(kind => kind != "AWS")],
+            Federated = principal.TryGetProperty("Federated", out var providers) ? ReadProviders(providers) : [],
+            OtherKinds = [.. principal.EnumerateObject().Select(kind => kind.Name).Where(kind => kind != "AWS")],
         };
     }
 
@@ -111,13 +113,13 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
         ];
 
     // Reads a member or its Not… form. AWS accepts a resource's statement without either; it then applies to nothing.
-    private (string[] Patterns, bool Except) Either(Dictionary<string, JsonElement> members, string name, string except) =>
-        (members.TryGetValue(name, out var patterns), members.TryGetValue(except, out var exceptions)) switch
+    private (string[] Patterns, bool Except) Either(Dictionary<string, JsonElement> members, string name, string negatedName) =>
+        (members.TryGetValue(name, out var patterns), members.TryGetValue(negatedName, out var exceptions)) switch
         {
             (true, false) => (Texts(patterns, name), false),
-            (false, true) => (Texts(exceptions, except), true),
+            (false, true) => (Texts(exceptions, negatedName), true),
             (false, false) when isOfResource => ([], false),
-            _ => throw new PolicyException($"A statement needs either {name} or {except}."),
+            _ => throw new PolicyException($"A statement needs either {name} or {negatedName}."),
         };
 
     private Dictionary<string, JsonElement> Members(JsonElement value, string what, string[] allowed)

@@ -6,6 +6,7 @@ namespace Strongroom.Aws.Policies;
 /// <summary>JSON can escape half of a surrogate pair, which is not a character. Earlier releases stored such policies if only a Sid or Id had it.</summary>
 public static class PolicyText
 {
+    /// <summary>Reformats the JSON, on one line by default. A document that can't be parsed stays as it is.</summary>
     public static string Format(string document, JsonSerializerOptions? layout = null) => TryFormat(document, layout) ?? document;
 
     /// <param name="document">Valid JSON, or null for a policy that was derived from others.</param>
@@ -24,13 +25,13 @@ public static class PolicyText
     {
         var root = JsonNode.Parse(document ?? "{}")!;
         JsonNode?[] statements = root["Statement"] is JsonArray list ? [.. list] : [root["Statement"]];
-        var labels = Array.ConvertAll(statements, statement => statement?["Sid"]);
-        if (labels.Append(root["Id"]).Any(label => label is JsonObject or JsonArray))
+        var sids = Array.ConvertAll(statements, statement => statement?["Sid"]);
+        if (sids.Append(root["Id"]).Any(id => id is JsonObject or JsonArray))
         {
             throw new PolicyException("Id and Sid must be strings.");
         }
 
-        var counts = labels.Select(label => $"{label}").Where(label => label.Length > 0).CountBy(label => label);
+        var counts = sids.Select(id => $"{id}").Where(id => id.Length > 0).CountBy(id => id);
         if (counts.FirstOrDefault(count => count.Value > 1).Key is { } repeated)
         {
             throw new PolicyException($"Statement IDs (SID) in a single policy must be unique. Rename one of the statements {repeated}.");

@@ -25,28 +25,28 @@ internal sealed record Principals(string[] Names, bool Except)
 
     public Match Find(Caller caller, bool isDenial)
     {
-        var named = Match.None;
+        var listedAs = Match.None;
         foreach (var name in Names)
         {
             if (name == "*" || caller.Is(name))
             {
-                named = Match.Caller;
+                listedAs = Match.Caller;
                 break;
             }
 
             if (IsAccount(name, caller.AccountId))
             {
-                named = Match.Account;
+                listedAs = Match.Account;
             }
         }
 
         if (!Except)
         {
-            return named;
+            return listedAs;
         }
 
         // As in AWS, an account in a Deny with NotPrincipal does not exempt the users of this account. They must be listed themselves.
-        var isCovered = named == Match.None || (isDenial && named == Match.Account);
+        var isCovered = listedAs == Match.None || (isDenial && listedAs == Match.Account);
         return isCovered ? Match.Caller : Match.None;
     }
 

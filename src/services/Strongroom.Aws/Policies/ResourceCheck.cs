@@ -81,16 +81,21 @@ internal static class ResourceCheck
             _ => null,
         };
 
-    public static string? FindWrongKeyId(string resource) =>
-        Wildcards.ArnParts(resource) is [_, _, "kms", _, _, var name]
-        && name.StartsWith("key/", StringComparison.Ordinal)
-        && !Array.Exists(KeyForms, form => ValueForm.CanMatch(form, name, hasWildcards: true))
-            ? $"{resource} matches nothing, because no key can have this id. {NameTheKey}"
-            : null;
+    public static string? FindWrongKeyId(string resource)
+    {
+        if (Wildcards.ArnParts(resource) is not [_, _, "kms", _, _, var name] || !name.StartsWith("key/", StringComparison.Ordinal))
+        {
+            return null;
+        }
 
+        var canBeKeyId = Array.Exists(KeyForms, form => ValueForm.CanMatch(form, name, hasWildcards: true));
+        return canBeKeyId ? null : $"{resource} matches nothing, because no key can have this id. {NameTheKey}";
+    }
+
+    // Returns the text before the first wildcard or variable.
     private static string FixedPart(string pattern) => pattern.Split('*', '?', '$')[0];
 
-    // Whether a text that matches the pattern can have this beginning. FixedPart ends at the first wildcard.
+    // Whether a text that matches the pattern can have this beginning.
     private static bool CanBeginWith(string pattern, string beginning) =>
         pattern.StartsWith(beginning, StringComparison.Ordinal)
         || (FixedPart(pattern) != pattern && beginning.StartsWith(FixedPart(pattern), StringComparison.Ordinal));

@@ -79,8 +79,11 @@ public sealed class ResourcePolicy
     }
 
     /// <summary>Returns the policy without these principals where a name gives access: in an Allow, and in the NotPrincipal of a Deny.</summary>
-    public ResourcePolicy WithoutAllowing(string[] names) =>
-        new(Array.ConvertAll(_statements, rule => rule.IsDenial != rule.Principals!.Except ? rule : WithNames(rule, rule.Principals.Names.Except(names))));
+    public ResourcePolicy WithoutAllowing(string[] names)
+    {
+        static bool NamesGiveAccess(Statement rule) => rule.IsDenial == rule.Principals!.Except;
+        return new(Array.ConvertAll(_statements, rule => NamesGiveAccess(rule) ? WithNames(rule, rule.Principals!.Names.Except(names)) : rule));
+    }
 
     /// <summary>Parses a role's trust policy. Its statements apply to the role, so they have no Resource.</summary>
     /// <exception cref="PolicyException">The policy is malformed, or has a rule that this server does not support.</exception>
@@ -102,8 +105,8 @@ public sealed class ResourcePolicy
     /// <param name="inAnyRegion">Whether replicas in other regions may share the policy.</param>
     public string? FindDenialOfOthers(string arn, bool inAnyRegion = false)
     {
-        var at = Array.FindIndex(_statements, statement => statement.IsDenial && !statement.CanCover(arn, inAnyRegion));
-        return at < 0 ? null : $"statement {at + 1} denies nothing, because this policy applies only to {arn}. Write \"Resource\": \"*\"";
+        var index = Array.FindIndex(_statements, statement => statement.IsDenial && !statement.CanCover(arn, inAnyRegion));
+        return index < 0 ? null : $"statement {index + 1} denies nothing, because this policy applies only to {arn}. Write \"Resource\": \"*\"";
     }
 
     /// <summary>Returns the policy without the conditions that a forecast can't decide.</summary>
@@ -121,10 +124,10 @@ public sealed class ResourcePolicy
         Array.Exists(_statements, statement => statement is { IsDenial: false, Conditions: [] } && statement.Principals!.Names.Contains("*"));
 
     /// <summary>
-    /// Lists all that a statement could allow to a principal outside an account. Conditions can be true in some request, and denials can have exceptions. So
-    /// both are ignored, except conditions that name the account.
+    /// Lists each action that a statement could allow to a principal outside the account. Conditions and denials may
+    /// not stop every request, so they remove no entry. Only a condition that admits just this account does.
     /// </summary>
-    /// <returns>Also the statement's conditions in words, and those of all denials that name the action.</returns>
+    /// <returns>Each entry also has the statement's conditions in words, and a text of the action's denials.</returns>
     public IEnumerable<(string Principal, string Action, string Conditions, string Denials)> FindOutsiders(
         string account,
         IEnumerable<string> actions,

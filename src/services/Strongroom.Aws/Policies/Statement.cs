@@ -42,15 +42,15 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
         }
 
         // In doubt a Deny applies: it covers the resource if one of its variables has several values.
-        var values = HasVariables ? request.Context : null;
-        var isCovered = Covers(request.Resource, values) || (IsDenial && values is not null && IsAmbiguous(values));
+        var variables = HasVariables ? request.Context : null;
+        var isCovered = Covers(request.Resource, variables) || (IsDenial && variables is not null && IsAmbiguous(variables));
         if (!isCovered)
         {
             return false;
         }
 
         // An Allow must also match the values before Unicode normalisation, see Condition.Holds.
-        var wasNormalized = values is not null && values != request.ExactContext;
+        var wasNormalized = variables is not null && variables != request.ExactContext;
         if (!IsDenial && wasNormalized && !Covers(request.Resource, request.ExactContext))
         {
             return false;
@@ -88,7 +88,8 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
     private bool Covers(string resource, IReadOnlyDictionary<string, string[]>? variables)
     {
         var stored = Partitions.Stored(resource);
-        return ExceptResources != (Matches(Resources, resource, variables) || (stored != resource && Matches(Resources, stored, variables)));
+        var isListed = Matches(Resources, resource, variables) || (stored != resource && Matches(Resources, stored, variables));
+        return ExceptResources ? !isListed : isListed;
     }
 
     private bool IsAmbiguous(IReadOnlyDictionary<string, string[]> context) => Array.Exists(Resources, pattern => Wildcards.IsAmbiguous(pattern, context));

@@ -7,14 +7,15 @@ internal static class StatementCheck
     public static void RequireNew(Statement[] statements, bool admitsProviders = false)
     {
         Statement.RequireVersion(statements);
-        foreach (var (statement, number) in statements.Select((statement, at) => (statement, at + 1)))
+        foreach (var (index, statement) in statements.Index())
         {
+            var number = index + 1;
             if (FindWrongName(statement) is { } wrong)
             {
                 throw new PolicyException($"Statement {number}: {wrong}.");
             }
 
-            if (!statement.IsDenial && Array.Find(statement.Conditions, one => one.IsOverlyPermissive) is { } condition)
+            if (!statement.IsDenial && Array.Find(statement.Conditions, candidate => candidate.IsOverlyPermissive) is { } condition)
             {
                 throw new PolicyException(
                     $"OverlyPermissiveCondition: ForAllValues with the single-valued condition key {condition.Key} also matches requests that lack the key. Remove ForAllValues."
@@ -41,25 +42,25 @@ internal static class StatementCheck
     /// <summary>Refuses a Deny with no action of this service, because the policy is asked about no others.</summary>
     public static void RequireDenialsAbout(string service, Statement[] statements)
     {
-        var at = Array.FindIndex(statements, statement => statement.IsDenial && !CanNameActionOf(statement, service));
-        if (at >= 0)
+        var index = Array.FindIndex(statements, statement => statement.IsDenial && !CanNameActionOf(statement, service));
+        if (index >= 0)
         {
-            throw new PolicyException($"Statement {at + 1}: it would deny nothing, because this policy applies only to the actions {service}:*.");
+            throw new PolicyException($"Statement {index + 1}: it would deny nothing, because this policy applies only to the actions {service}:*.");
         }
     }
 
     /// <summary>Says for each statement that can never apply, or that restricts less than it seems to, why that is so.</summary>
     public static IEnumerable<string> FindIdle(Statement[] statements, bool admitsProviders = false) =>
         from numbered in statements.Index()
-        let found = FindIdleCause(numbered.Item, admitsProviders) is { } cause ? $"never applies, because {cause}" : FindIdlePart(numbered.Item)
-        where found is not null
-        select $"statement {numbered.Index + 1} {found}";
+        let finding = FindIdleCause(numbered.Item, admitsProviders) is { } cause ? $"never applies, because {cause}" : FindIdlePart(numbered.Item)
+        where finding is not null
+        select $"statement {numbered.Index + 1} {finding}";
 
     /// <summary>Says why a stored policy could not be stored again, and which of its statements allow less than before release 0.10.</summary>
     /// <param name="requireNew">The check of new policies of its kind.</param>
     public static List<string> FindOutdated(IEnumerable<Statement> statements, Func<object> requireNew)
     {
-        List<string> found =
+        List<string> findings =
         [
             .. from numbered in statements.Index()
             where !numbered.Item.IsDenial
@@ -74,10 +75,10 @@ internal static class StatementCheck
         }
         catch (PolicyException refusal)
         {
-            found.Add($"it still applies, but would be refused as a new policy: {refusal.Message.TrimEnd('.')}");
+            findings.Add($"it still applies, but would be refused as a new policy: {refusal.Message.TrimEnd('.')}");
         }
 
-        return found;
+        return findings;
     }
 
     private static bool CanNameActionOf(Statement statement, string service) =>
@@ -111,6 +112,7 @@ internal static class StatementCheck
         return unknown is null ? null : $"{unknown} is not a kind of principal. Write AWS, in capitals";
     }
 
+    // Finds an action or resource that is listed to restrict access, but matches nothing. Null if there is none.
     private static string? FindEmptyRestriction(Statement statement)
     {
         // A Deny with Action and an Allow with NotAction restrict. A misspelt action there would restrict nothing.
@@ -125,14 +127,13 @@ internal static class StatementCheck
             return typo;
         }
 
-        var restrictsResources = RestrictsResources(statement);
-        if (restrictsResources && FirstFault(statement.Resources, ResourceCheck.FindUnmatchable) is { } unmatchable)
+        if (RestrictsResources(statement) && FirstFault(statement.Resources, ResourceCheck.FindUnmatchable) is { } unmatchable)
         {
             return unmatchable;
         }
 
         var allowed = statement is { IsDenial: false, ExceptResources: true } ? KnownActionsOf(statement) : null;
-        if (allowed is [_, ..] && !allowed.Any(one => Array.Exists(statement.Resources, one.CanBeAbout)))
+        if (allowed is [_, ..] && !allowed.Any(allowedAction => Array.Exists(statement.Resources, allowedAction.CanBeAbout)))
         {
             return $"its NotResource would except nothing, because {OtherResources(allowed[0])}";
         }
@@ -143,7 +144,8 @@ internal static class StatementCheck
     // True for a Deny with Resource, and for an Allow with NotResource.
     private static bool RestrictsResources(Statement statement) => statement.IsDenial != statement.ExceptResources;
 
-    // Accepts a Deny that is only about AWS's services, networks or organisations: no such requests exist here.
+    // Returns why a Deny can never apply, or null. A Deny that is only about AWS's services, networks or
+    // organisations is not reported, although no such requests exist here.
     private static string? FindEmptyDenial(Statement statement, bool admitsProviders)
     {
         if (!admitsProviders && statement.Principals is { Names: [], Federated: not [], Except: false })
@@ -157,17 +159,17 @@ internal static class StatementCheck
     private static string? FindIdleCause(Statement statement, bool admitsProviders)
     {
         var admitsWebIdentity = admitsProviders && statement.Principals is { Federated: not [] };
-        if (statement.Principals is { Names: [], Except: false } others && !admitsWebIdentity)
+        if (statement.Principals is { Names: [], Except: false } principals && !admitsWebIdentity)
         {
-            return $"no caller is a principal of the kind {string.Join(" or ", others.OtherKinds)}";
+            return $"no caller is a principal of the kind {string.Join(" or ", principals.OtherKinds)}";
         }
 
         return FindContradiction(statement)
-            ?? FindMissingValue(statement, one => ConditionKeys.IsAlwaysAbsent(one.Key))
+            ?? FindMissingValue(statement, condition => ConditionKeys.IsAlwaysAbsent(condition.Key))
             ?? ConditionCheck.FindImpossible(statement.Conditions);
     }
 
-    // Finds a resource that protects nothing.
+    // Finds a KMS resource that is listed to protect a key, but that no call of the statement's actions can name.
     private static string? FindIdleResource(Statement statement)
     {
         if (!RestrictsResources(statement))
@@ -175,13 +177,13 @@ internal static class StatementCheck
             return null;
         }
 
-        var named = PolicyAction.Matching("*").Where(action => statement.Names(action.Name)).ToArray();
-        var idle = Array.Find(statement.Resources, resource =>
-            Wildcards.ArnParts(resource) is [_, _, "kms", _, _, _] && !named.Any(action => action.CanBeAbout(resource))
+        var actions = PolicyAction.Matching("*").Where(action => statement.Names(action.Name)).ToArray();
+        var unused = Array.Find(statement.Resources, resource =>
+            Wildcards.ArnParts(resource) is [_, _, "kms", _, _, _] && !actions.Any(action => action.CanBeAbout(resource))
         );
-        return idle is null
+        return unused is null
             ? FirstFault(statement.Resources, ResourceCheck.FindWrongKeyId)
-            : $"none of its actions is checked on {idle}. {ResourceCheck.NameTheKey}";
+            : $"none of its actions is checked on {unused}. {ResourceCheck.NameTheKey}";
     }
 
     // Describes a value, resource or action without effect, or returns null. Such statements are not refused.
@@ -211,6 +213,7 @@ internal static class StatementCheck
         return listed.FirstOrDefault(action => !IsAbout(statement, action)) is { } missed ? $"has an action without effect: {OtherResources(missed)}" : null;
     }
 
+    // Returns why no request can have the statement's actions, resources, principals and condition keys, or null.
     private static string? FindContradiction(Statement statement)
     {
         if (statement is { Actions: [], ExceptActions: false } or { Resources: [], ExceptResources: false })
@@ -236,24 +239,29 @@ internal static class StatementCheck
             return $"{statement.Resources[0]} is not an ARN";
         }
 
-        if (KnownActionsOf(statement) is not { } named)
+        if (KnownActionsOf(statement) is not { } actions)
         {
             return statement.ExceptActions || statement.Actions.Length > 1 ? null : ServiceNames.FindTypo(statement.Actions[0]);
         }
 
-        if (named is [])
+        if (actions is [])
         {
             return $"there is no action {statement.Actions[0]}";
         }
 
-        var fitting = Array.FindAll(named, action => IsAbout(statement, action));
-        return fitting is []
-            ? OtherResources(named[0])
-            : FindMissingValue(statement, one => !fitting.Any(action => action.CanHave(one.Key)) && !IsKeptForDenials(statement, one));
+        var possibleActions = Array.FindAll(actions, action => IsAbout(statement, action));
+        return possibleActions is []
+            ? OtherResources(actions[0])
+            : FindMissingValue(statement, condition =>
+                !possibleActions.Any(action => action.CanHave(condition.Key)) && !IsKeptForDenials(statement, condition)
+            );
     }
 
-    private static string? FindMissingValue(Statement statement, Predicate<Condition> isMissing) =>
-        Array.Find(statement.Conditions, one => one.NeedsValue && isMissing(one)) is { } condition ? $"its requests have no value for {condition.Key}" : null;
+    private static string? FindMissingValue(Statement statement, Predicate<Condition> isMissing)
+    {
+        var unmet = Array.Find(statement.Conditions, condition => condition.NeedsValue && isMissing(condition));
+        return unmet is null ? null : $"its requests have no value for {unmet.Key}";
+    }
 
     // A Deny sees kms:EncryptionAlgorithm even in actions that lack this key, see PolicyRequest.ContextOfDenials.
     private static bool IsKeptForDenials(Statement statement, Condition condition) =>
