@@ -8,7 +8,8 @@ namespace Strongroom.Aws.Iam;
 /// <summary>Finds the users, groups and roles that gain power when the IAM API is turned on.</summary>
 public static class IamWriters
 {
-    /// <summary>Returns the ARNs of entities with an Allow for an IAM change. Resources, conditions and denials are ignored.</summary>
+    /// <summary>Returns the ARNs of entities with an Allow for an IAM change.</summary>
+    /// <remarks>Resources, conditions and denials are ignored.</remarks>
     public static IEnumerable<string> Find(IdentityRecord record)
     {
         string[] actions = [.. ServiceModel.Iam.Operations.Keys.Where(name => !DelegatedCall.IsReading(name)).Select(name => $"iam:{name}")];

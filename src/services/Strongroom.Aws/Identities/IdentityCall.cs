@@ -37,7 +37,7 @@ internal sealed record IdentityCall(IdentityRecord All, IdentityOperation Operat
 
     public string[] Texts(string member) => [.. List(member).Select(item => (string)item!).Distinct()];
 
-    /// <summary>Runs an operation's next step with the same input, on the record that the previous step changed.</summary>
+    /// <summary>Runs an operation's next step with the same input, on the changed record.</summary>
     public IdentityRecord Then(IdentityRecord changed, Func<IdentityCall, IdentityRecord> next) => next(this with { All = changed });
 
     public IdentityRecord With(IIamEntity changed) => All.With(changed);

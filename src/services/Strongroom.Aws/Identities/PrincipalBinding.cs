@@ -60,7 +60,7 @@ public static class PrincipalBinding
         boundId is null || boundId == record.IdOf(arn) ? null : boundId;
 
     /// <summary>Lists a stored policy's deleted principals, which readers see as unique ids.</summary>
-    /// <remarks>The next version of the policy may keep these ids, so that people can save what they have read.</remarks>
+    /// <remarks>The policy's next version may keep these ids, so that people can save what they have read.</remarks>
     public static IEnumerable<(string Written, string Id)> FindDeleted(
         this IdentityRecord record,
         ResourcePolicy stored,

@@ -55,6 +55,6 @@ public sealed record Role(string Account, string Name, string Id, DateTimeOffset
         return ignoresProviders ? idle.Append($"its Federated principals are not admitted, because {EarlierTrust}") : idle;
     }
 
-    /// <summary>Returns the trust policy in effect: bound to unique ids, without Allows for missing principals.</summary>
+    /// <summary>Returns the trust policy, bound to unique ids and without Allows for missing principals.</summary>
     internal ResourcePolicy ReadTrust() => ResourcePolicy.ParseTrust(Trust).WithoutAllowing(NoLongerTrusted ?? []).With(TrustedIds ?? []);
 }

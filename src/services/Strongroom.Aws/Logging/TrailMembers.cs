@@ -34,7 +34,7 @@ public static class TrailMembers
         );
 
     /// <summary>Writes the members into the current object. Their names begin with a small letter, as in CloudTrail.</summary>
-    /// <param name="isResponse">In responses, nested names begin with a small letter too. In requests they don't.</param>
+    /// <param name="isResponse">Nested names begin with a small letter only in responses.</param>
     public static void Write(Utf8JsonWriter json, JsonObject members, Shape shape, bool isResponse)
     {
         Span<char> camelCase = stackalloc char[64];
