@@ -8,15 +8,12 @@ namespace Strongroom.Hsm;
 /// <summary>Settings of a module.</summary>
 public sealed record ModuleOptions(string Cluster, string Hsm)
 {
-    /// <summary>The wall clock.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>A clock that nobody can change.</summary>
     public BootClock BootClock { get; init; } = BootClock.System;
 
-    /// <summary>
-    /// Measures how much time has passed, for data that is destroyed after some time. If it is null, the time is not stored, as in tests.
-    /// </summary>
+    /// <summary>Measures elapsed time, for data that expires. Null, as in tests: the time is not stored.</summary>
     public PassedTime? Passed { get; init; }
 
     /// <summary>Maximum number of keys that are open at the same time. (A process without privileges can lock 8 MiB of memory.)</summary>

@@ -21,7 +21,8 @@ namespace Strongroom.Hsm;
 /// </summary>
 internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock clock, Func<IStore, CancellationToken, Task>? fetchKeys = null) : IRecordConsumer
 {
-    // Records that control permissions or record deletions are not included. For example, a cluster without its quorum settings would require no approvals.
+    // The records that a store may lose. Records that control permissions or record deletions are not among them:
+    // for example, a cluster without its quorum settings would require no approvals.
     private static readonly string[] LosablePrefixes =
     [
         ObjectRecord.Prefix,
@@ -118,22 +119,21 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
         switch (change.Prepared)
         {
             case HsmObject item:
-                if (!view.Objects.TryGet(item.Handle, out _))
+                if (!view.Objects.TryGet(item.Handle, out _)) // a new object: a repeated request must find it
                 {
                     TimeSpan age = view.IsOpen ? TimeSpan.Zero : now.Wall - item.Created;
                     view.Recent.Add(item.Creation, item.CreationPart, item.Handle, age, now.SinceBoot);
                 }
 
-                HsmObject versioned = item with { Version = change.Version };
                 live.Forget(item.Handle);
-                view.Objects.Put(versioned);
+                view.Objects.Put(item with { Version = change.Version });
                 break;
             case UserRecord user:
                 view.Users.Put(user);
                 break;
             case DoneRequest request:
                 view.DoneRequests[change.Path] = now.SinceBoot;
-                view.Recent.Add(request.Request, 0, request.Handle, TimeSpan.Zero, now.SinceBoot);
+                view.Recent.Add(request.Request, part: 0, request.Handle, age: TimeSpan.Zero, now.SinceBoot);
                 break;
             case AuditHead head:
                 view.AuditHeads[change.Path] = head;

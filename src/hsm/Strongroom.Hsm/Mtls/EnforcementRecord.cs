@@ -2,10 +2,7 @@ using Strongroom.Store;
 
 namespace Strongroom.Hsm.Mtls;
 
-/// <summary>
-/// The record that states whether clients need a certificate: <c>[1, enforced]</c> under <c>mtls</c>. It does not exist until an admin sets
-/// it.
-/// </summary>
+/// <summary>Whether clients need a certificate: <c>[1, enforced]</c>. Absent until an admin sets it.</summary>
 internal sealed record EnforcementRecord(bool IsEnforced)
 {
     public const string Path = "mtls";

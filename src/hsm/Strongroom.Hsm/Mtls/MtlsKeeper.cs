@@ -25,7 +25,7 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
 
                 // References begin at 1, so 0 means that none is free.
                 int free = Enumerable.Range(1, MaxAnchors).FirstOrDefault(reference => !state.Anchors.ContainsKey(reference));
-                return free > 0 ? Write(new(free, certificates)) : Proposal.Refuse<Outcome<ClientTrustAnchor>>(Refusals.TooManyAnchors);
+                return free > 0 ? Write(new ClientTrustAnchor(free, certificates)) : Proposal.Refuse<Outcome<ClientTrustAnchor>>(Refusals.TooManyAnchors);
             },
             cancel
         );
@@ -47,7 +47,7 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
             mandate,
             view =>
             {
-                view.Version(EnforcementRecord.Path);
+                view.Version(EnforcementRecord.Path); // makes the commit depend on this record
                 DependOnAnchors(view);
                 if (!state.Anchors.ContainsKey(reference))
                 {
@@ -79,6 +79,7 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
     private static Proposal<Outcome<ClientTrustAnchor>> Write(ClientTrustAnchor anchor) =>
         Proposal.Write<Outcome<ClientTrustAnchor>>(anchor, Change.Put(TrustAnchorRecord.PathOf(anchor.Reference), TrustAnchorRecord.Write(anchor)));
 
+    // Makes the change depend on the record of every anchor, by reading its version.
     private static void DependOnAnchors(ISealedView view)
     {
         for (int reference = 1; reference <= MaxAnchors; reference++)

@@ -1,8 +1,6 @@
 namespace Strongroom.Hsm.Objects;
 
-/// <summary>
-/// Changes to an existing object, checked against the attribute tables. For C_SetAttributeValue and for the template of C_CopyObject.
-/// </summary>
+/// <summary>Checks and applies the template of C_SetAttributeValue or C_CopyObject to an object.</summary>
 internal static class Alteration
 {
     /// <summary>C_SetAttributeValue by the owner of the object. The owner may set CKA_TRUSTED to false, but not to true (PKCS#11 3.2, 4.8).</summary>
@@ -21,9 +19,9 @@ internal static class Alteration
         return Apply(item, template, change => change is not (Mutability.Never or Mutability.InCopy));
     }
 
-    /// <summary>C_SetAttributeValue of CKA_TRUSTED by an admin, who can clear it even if not modifiable.</summary>
+    /// <summary>Sets CKA_TRUSTED for an admin. The object must be modifiable or already trusted.</summary>
     public static Outcome<HsmObject> SetByAdmin(HsmObject item, Template template) =>
-        item.Has(ObjectFlags.Modifiable | ObjectFlags.Trusted)
+        item.Has(ObjectFlags.Modifiable) || item.Has(ObjectFlags.Trusted)
             ? Apply(item, template, change => change == Mutability.ByAdmin, isAdmin: true)
             : Refusals.NotModifiable;
 
@@ -35,10 +33,13 @@ internal static class Alteration
             return Refusals.NotCopyable;
         }
 
-        Cause? refusal = item.Has(ObjectFlags.Modifiable) ? null : RefuseNewUse(item, template);
-        return refusal is not null
-            ? refusal
-            : Apply(item with { Flags = item.Flags & ~ObjectFlags.Trusted, SharedWith = [] }, template, change => change != Mutability.Never);
+        if (!item.Has(ObjectFlags.Modifiable) && RefuseNewUse(item, template) is { } refusal)
+        {
+            return refusal;
+        }
+
+        HsmObject copy = item with { Flags = item.Flags & ~ObjectFlags.Trusted, SharedWith = [] };
+        return Apply(copy, template, change => change != Mutability.Never);
     }
 
     // A trusted certificate can't be modified (PKCS#11 3.2, 4.6.2). A trusted key keeps the templates that the admin has seen, because they protect the keys

@@ -10,11 +10,12 @@ internal readonly struct AttributeBlob
 {
     private const int HeaderSize = 12;
 
+    private const int LengthOffset = 8;
+
     private readonly byte[] _bytes;
 
     private AttributeBlob(byte[] bytes) => _bytes = bytes;
 
-    /// <summary>The packed bytes, as they are stored.</summary>
     public ReadOnlyMemory<byte> Bytes => _bytes;
 
     /// <summary>Reads the packed bytes of a record or of a nested template.</summary>
@@ -24,18 +25,18 @@ internal readonly struct AttributeBlob
         ReadOnlySpan<byte> rest = packed;
         while (rest.Length > 0)
         {
-            if (rest.Length < HeaderSize || BinaryPrimitives.ReadUInt32LittleEndian(rest[8..]) > (uint)(rest.Length - HeaderSize))
+            if (rest.Length < HeaderSize || BinaryPrimitives.ReadUInt32LittleEndian(rest[LengthOffset..]) > (uint)(rest.Length - HeaderSize))
             {
                 throw new InvalidDataException("An object's attributes are truncated.");
             }
 
-            rest = rest[(HeaderSize + BinaryPrimitives.ReadInt32LittleEndian(rest[8..]))..];
+            rest = rest[(HeaderSize + BinaryPrimitives.ReadInt32LittleEndian(rest[LengthOffset..]))..];
         }
 
         return new AttributeBlob(packed.ToArray());
     }
 
-    /// <summary>Packs attributes, ordered by type.</summary>
+    /// <summary>Writes the type (8 bytes), length (4 bytes) and value of each attribute, ordered by type.</summary>
     public static AttributeBlob Pack(IReadOnlyDictionary<AttributeType, ReadOnlyMemory<byte>> attributes)
     {
         var bytes = new byte[attributes.Values.Sum(value => HeaderSize + value.Length)];
@@ -43,7 +44,7 @@ internal readonly struct AttributeBlob
         foreach ((AttributeType type, ReadOnlyMemory<byte> value) in attributes.OrderBy(pair => pair.Key))
         {
             BinaryPrimitives.WriteUInt64LittleEndian(rest, (ulong)type);
-            BinaryPrimitives.WriteInt32LittleEndian(rest[8..], value.Length);
+            BinaryPrimitives.WriteInt32LittleEndian(rest[LengthOffset..], value.Length);
             value.Span.CopyTo(rest[HeaderSize..]);
             rest = rest[(HeaderSize + value.Length)..];
         }
@@ -57,7 +58,7 @@ internal readonly struct AttributeBlob
         while (at < _bytes.Length)
         {
             ReadOnlySpan<byte> header = _bytes.AsSpan(at, HeaderSize);
-            int length = BinaryPrimitives.ReadInt32LittleEndian(header[8..]);
+            int length = BinaryPrimitives.ReadInt32LittleEndian(header[LengthOffset..]);
             if (BinaryPrimitives.ReadUInt64LittleEndian(header) == (ulong)type)
             {
                 value = _bytes.AsMemory(at + HeaderSize, length);
@@ -82,7 +83,7 @@ internal readonly struct AttributeBlob
         while (at < _bytes.Length)
         {
             ReadOnlySpan<byte> header = _bytes.AsSpan(at, HeaderSize);
-            int length = BinaryPrimitives.ReadInt32LittleEndian(header[8..]);
+            int length = BinaryPrimitives.ReadInt32LittleEndian(header[LengthOffset..]);
             attributes.Add((AttributeType)BinaryPrimitives.ReadUInt64LittleEndian(header), _bytes.AsMemory(at + HeaderSize, length));
             at += HeaderSize + length;
         }

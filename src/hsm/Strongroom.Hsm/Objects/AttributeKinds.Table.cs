@@ -1,9 +1,6 @@
 namespace Strongroom.Hsm.Objects;
 
-/// <summary>
-/// All attributes that this HSM knows, with the type of the value, its maximum length, and the flag of a boolean. All other attributes are
-/// refused.
-/// </summary>
+/// <summary>The known attributes, with their kind and maximum length or flag. All others are refused.</summary>
 internal static partial class AttributeKinds
 {
     private static Row[] Rows =>

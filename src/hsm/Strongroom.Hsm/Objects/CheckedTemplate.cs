@@ -1,9 +1,6 @@
 namespace Strongroom.Hsm.Objects;
 
-/// <summary>
-/// A template for a new object, after it was checked against the attribute tables and defaults were added. Attributes that are computed
-/// from the key itself are still missing.
-/// </summary>
+/// <summary>A new object's checked template with its defaults. It lacks attributes computed from the key.</summary>
 internal sealed class CheckedTemplate
 {
     // The default uses of keys in SoftHSM: all except derivation (setDefault in its P11Attributes.cpp), whichever function
@@ -108,8 +105,8 @@ internal sealed class CheckedTemplate
         var draft = new CheckedTemplate(template, objectClass, keyType);
         foreach (AttributeRule rule in rules.Values)
         {
-            bool implied = kindIsKnown && rule.Type is AttributeType.Class or AttributeType.KeyType;
-            if (rule.For(origin) == Given.Must && !implied && !template.Has(rule.Type))
+            bool isSetByMechanism = kindIsKnown && rule.Type is (AttributeType.Class or AttributeType.KeyType);
+            if (rule.For(origin) == Given.Must && !isSetByMechanism && !template.Has(rule.Type))
             {
                 return Refusals.AttributeMissing.On(rule.Type);
             }
@@ -125,7 +122,8 @@ internal sealed class CheckedTemplate
         ObjectFlags flag = AttributeKinds.FlagOf(rule.Type);
         if (flag != ObjectFlags.None)
         {
-            bool value = (template.Given & flag) != 0 ? (template.Set & flag) != 0 : DefaultOf(rule, origin, template.HasDefaultUses);
+            bool isGiven = (template.Given & flag) != 0;
+            bool value = isGiven ? (template.Set & flag) != 0 : DefaultOf(rule, origin, template.HasDefaultUses);
             Flags |= value ? flag : ObjectFlags.None;
         }
         else if (!rule.Secret && !IsComputed(rule.Type) && template.TryGet(rule.Type, out ReadOnlyMemory<byte> value))
@@ -134,7 +132,8 @@ internal sealed class CheckedTemplate
         }
     }
 
-    // CloudHSM's defaults: a generated secret key can sign and verify (see PKCS#11 attributes in its guide). Certificates are public.
+    // Returns the value of a boolean that the template omits. With hasDefaultUses, uses get SoftHSM's defaults.
+    // The rest follows CloudHSM's guide: a generated secret key can sign and verify, and certificates are public.
     private bool DefaultOf(AttributeRule rule, Origin origin, bool hasDefaultUses) =>
         (rule.Type, Class) switch
         {

@@ -31,16 +31,16 @@ internal sealed record DoneRequest(CreationId Request, ObjectHandle Handle, Date
     {
         try
         {
-            string[] parts = path.Split('/');
+            string[] pathParts = path.Split('/');
             var reader = new CborReader(content, CborConformanceMode.Canonical);
-            if (parts.Length != 3 || reader.ReadStartArray() != 3 || reader.ReadInt32() != Format)
+            if (pathParts.Length != 3 || reader.ReadStartArray() != 3 || reader.ReadInt32() != Format)
             {
                 throw new FormatException($"{path} is a completed request in a format that this version does not know.");
             }
 
             var creationId = new CreationId(
-                new InstanceKey(Convert.FromHexString(parts[1])),
-                new CreationNumber(ulong.Parse(parts[2], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture))
+                new InstanceKey(Convert.FromHexString(pathParts[1])),
+                new CreationNumber(ulong.Parse(pathParts[2], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture))
             );
             return new DoneRequest(creationId, new ObjectHandle(reader.ReadUInt64()), DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()));
         }

@@ -46,6 +46,7 @@ internal static class Glob
         return inPattern == pattern.Length;
     }
 
+    // Whether the pattern's element at this position matches one byte. Its width is 2 if it is escaped, else 1.
     private static bool MatchesByte(ReadOnlySpan<byte> pattern, int at, byte value, out int width)
     {
         width = 1;

@@ -23,20 +23,17 @@ internal sealed class HandleSource(LastingKeys keys) : IDisposable
     /// <param name="attempt">0, increased by one each time the handle is already used by another object.</param>
     public ObjectHandle ForToken(CreationId creationId, int part, int attempt)
     {
-        Span<byte> number = stackalloc byte[16];
-        BinaryPrimitives.WriteUInt64BigEndian(number, creationId.Number.Value);
-        BinaryPrimitives.WriteInt32BigEndian(number[8..], part);
-        BinaryPrimitives.WriteInt32BigEndian(number[12..], attempt);
-        Span<byte> code = stackalloc byte[HmacSha256.Size];
-        HmacSha256.Compute(_key.Span, creationId.Instance.ToArray(), code, number);
-        ulong handle = BinaryPrimitives.ReadUInt64BigEndian(code) & TokenMask;
+        Span<byte> input = stackalloc byte[16];
+        BinaryPrimitives.WriteUInt64BigEndian(input, creationId.Number.Value);
+        BinaryPrimitives.WriteInt32BigEndian(input[8..], part);
+        BinaryPrimitives.WriteInt32BigEndian(input[12..], attempt);
+        Span<byte> mac = stackalloc byte[HmacSha256.Size];
+        HmacSha256.Compute(_key.Span, creationId.Instance.ToArray(), mac, input);
+        ulong handle = BinaryPrimitives.ReadUInt64BigEndian(mac) & TokenMask;
         return handle != 0 ? new ObjectHandle(handle) : ForToken(creationId, part, attempt + 1);
     }
 
-    /// <summary>
-    /// Returns a new handle for a session object. It is unique in this process. The probability that the previous process has used it is
-    /// 2^-30.
-    /// </summary>
+    /// <summary>Returns a handle unique in this process. The previous process used it with probability 2^-30.</summary>
     public ObjectHandle ForSession() => ObjectHandle.ForSession(_sessionBase | (ulong)Interlocked.Increment(ref _sessions));
 
     public void Dispose() => _key.Dispose();

@@ -2,10 +2,7 @@ using System.Buffers.Binary;
 
 namespace Strongroom.Hsm.Objects;
 
-/// <summary>
-/// An object, in memory and in the store. It is immutable, so other threads see either the old or the new state. A change creates a new
-/// instance with a higher version.
-/// </summary>
+/// <summary>An immutable object, safe to share between threads. A change creates one with a higher version.</summary>
 internal sealed record HsmObject
 {
     /// <summary>The maximum size of the attributes, without booleans.</summary>
@@ -79,6 +76,7 @@ internal sealed record HsmObject
     /// <summary>Whether its attributes allow its owner to read its secret values.</summary>
     public bool IsRevealable => !Has(ObjectFlags.Sensitive) && Has(ObjectFlags.Extractable) && !TakesApprovals;
 
+    /// <summary>Whether at least one of the given flags is set.</summary>
     public bool Has(ObjectFlags flag) => (Flags & flag) != 0;
 
     /// <summary>Whether this is a private RSA key with the modulus of another key.</summary>
@@ -105,7 +103,7 @@ internal sealed record HsmObject
             }
         }
 
-        // Implicit rejection reveals less than CKM_RSA_PKCS, and the list of an existing key can't be changed.
+        // CKM_RSA_PKCS also permits implicit rejection, which reveals less. An existing key's list can't be changed.
         return mechanism == Pkcs11.Ckm.SrRsaPkcsImplicitRejection && Allows(Pkcs11.Ckm.RsaPkcs);
     }
 }

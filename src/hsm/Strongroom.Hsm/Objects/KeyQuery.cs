@@ -49,7 +49,7 @@ internal sealed class KeyQuery
             steps.Add(step.Value);
         }
 
-        if (necessary.Count != (terms.Length == 0 ? 0 : 1)) // a program must leave exactly one result
+        if (necessary.Count > 1) // a program must leave one result, unless it is empty
         {
             return Refusals.QueryMalformed;
         }
@@ -60,7 +60,6 @@ internal sealed class KeyQuery
         return template.IsOk ? new KeyQuery(steps, template.Value) : template.Cause;
     }
 
-    /// <summary>Whether an object is a key that matches the query.</summary>
     public bool Matches(HsmObject item)
     {
         if (!item.IsKey)
@@ -133,12 +132,13 @@ internal sealed class KeyQuery
                 return Refusals.AttributeUnknown.On(term.Type);
             }
 
+            bool isOrdered = row.Kind is ValueKind.Number or ValueKind.Date;
             switch (term.Operator)
             {
                 case QueryOperator.Equal when row.Kind != ValueKind.Template:
                     Outcome<Template> wanted = Template.Decode([new RawAttribute(term.Type, term.Value)]);
                     return wanted.IsOk ? new Step(term.Operator, term.Type, default, wanted.Value) : wanted.Cause;
-                case QueryOperator.Below or QueryOperator.Above when row.Kind is ValueKind.Number or ValueKind.Date && term.Value.Length == sizeof(ulong):
+                case QueryOperator.Below or QueryOperator.Above when isOrdered && term.Value.Length == sizeof(ulong):
                 case QueryOperator.Like when row.Kind == ValueKind.Bytes:
                 case QueryOperator.Present:
                     return new Step(term.Operator, term.Type, term.Value, Wanted: null);

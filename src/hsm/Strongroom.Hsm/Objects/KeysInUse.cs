@@ -48,8 +48,6 @@ internal sealed class KeysInUse
 
     internal sealed class Entry(ObjectHandle handle)
     {
-        private volatile HsmObject? _last;
-
         public ObjectHandle Handle { get; } = handle;
 
         public int Holders { get; set; }
@@ -57,8 +55,8 @@ internal sealed class KeysInUse
         /// <summary>Null while the key exists.</summary>
         public HsmObject? Last
         {
-            get => _last;
-            set => _last = value;
+            get => Volatile.Read(ref field);
+            set => Volatile.Write(ref field, value);
         }
     }
 }

@@ -39,7 +39,7 @@ internal sealed class ObjectIndex
         }
     }
 
-    /// <summary>Returns the next candidates, ordered by handle. They include all matches.</summary>
+    /// <summary>Fills the span with the next handles that may match, in order. No match is left out.</summary>
     /// <returns>Number of candidates. If it is less than the length of the span, there are no more.</returns>
     public int Next(Template query, ObjectHandle after, Span<ObjectHandle> candidates)
     {
@@ -50,7 +50,7 @@ internal sealed class ObjectIndex
         }
     }
 
-    /// <summary>Like <see cref="Next"/>, for the objects with a label.</summary>
+    /// <summary>Fills the span with the next handles that may have this label, and returns their number.</summary>
     public int NextWithLabel(ReadOnlySpan<byte> label, ObjectHandle after, Span<ObjectHandle> candidates)
     {
         lock (_lock)
@@ -67,6 +67,7 @@ internal sealed class ObjectIndex
         _byId.Remove(Hash(item.Attributes.Get(AttributeType.Id)), item.Handle);
     }
 
+    // Chooses the index, and the key in it, that probably yields the fewest candidates.
     private (OrderedIndex Index, ulong Key) Narrowest(Template query)
     {
         bool useLabel = query.TryGet(AttributeType.Label, out ReadOnlyMemory<byte> labelValue);

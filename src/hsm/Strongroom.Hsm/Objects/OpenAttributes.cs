@@ -32,6 +32,7 @@ internal static class OpenAttributes
         return item.Attributes.TryGet(type, out value) || TryCompute(item, type, out value);
     }
 
+    // Returns the derived or default value of an attribute that is not stored. False if it has neither.
     private static bool TryCompute(HsmObject item, AttributeType type, out ReadOnlyMemory<byte> value)
     {
         byte[]? computed = type switch
@@ -68,7 +69,9 @@ internal static class OpenAttributes
 
     /// <summary>Whether the object has all attributes of a query with the same values. Secret attributes never match.</summary>
     public static bool Match(HsmObject item, Template query) =>
-        (item.Flags & query.Given) == query.Set && HasAll(item, query.Given) && HasValues(item, query.Values);
+        (item.Flags & query.Given) == query.Set // each boolean that the query gives has the same value
+        && HasAll(item, query.Given)
+        && HasValues(item, query.Values);
 
     /// <summary>Whether the object has the attributes that another key's template (CKA_WRAP_TEMPLATE) requires.</summary>
     public static bool Match(HsmObject item, AttributeBlob wanted) => HasValues(item, wanted.Unpack());
@@ -90,7 +93,6 @@ internal static class OpenAttributes
     public static RawAttribute[] Members(ReadOnlySpan<byte> packed) =>
         [.. AttributeBlob.Read(packed).Unpack().OrderBy(pair => pair.Key).Select(pair => new RawAttribute(pair.Key, pair.Value))];
 
-    /// <summary>Encodes a CK_ULONG.</summary>
     public static byte[] Number(ulong value) => BitConverter.GetBytes(value);
 
     // Whether this kind of object has all these boolean attributes. A missing one matches neither true nor false.

@@ -31,12 +31,13 @@ internal sealed class OrderedIndex
             return;
         }
 
-        chunk.Insert(~place, entry);
+        int insertAt = ~place;
+        chunk.Insert(insertAt, entry);
         Count++;
         if (chunk.Count > ChunkSize)
         {
             // If the new entry is at the end, split there. Then chunks stay full when entries are added in order.
-            int splitAt = ~place == chunk.Count - 1 ? chunk.Count - 1 : chunk.Count / 2;
+            int splitAt = insertAt == chunk.Count - 1 ? insertAt : chunk.Count / 2;
             List<Entry> upper = new(ChunkSize + 1);
             upper.AddRange(CollectionsMarshal.AsSpan(chunk)[splitAt..]);
             chunk.RemoveRange(splitAt, chunk.Count - splitAt);
@@ -76,26 +77,26 @@ internal sealed class OrderedIndex
             return 0;
         }
 
-        var first = new Entry(key, after.Value);
-        int firstChunk = ChunkOf(first);
-        int found = _chunks[firstChunk].BinarySearch(first);
-        int start = found >= 0 ? found + 1 : ~found;
-        int taken = 0;
+        var cursor = new Entry(key, after.Value);
+        int firstChunk = ChunkOf(cursor);
+        int position = _chunks[firstChunk].BinarySearch(cursor);
+        int start = position >= 0 ? position + 1 : ~position;
+        int count = 0;
         for (int chunk = firstChunk; chunk < _chunks.Count; chunk++)
         {
             int skipped = chunk == firstChunk ? start : 0;
             foreach (Entry entry in CollectionsMarshal.AsSpan(_chunks[chunk])[skipped..])
             {
-                if (entry.Key != key || taken == handles.Length)
+                if (entry.Key != key || count == handles.Length)
                 {
-                    return taken;
+                    return count;
                 }
 
-                handles[taken++] = new ObjectHandle(entry.Handle);
+                handles[count++] = new ObjectHandle(entry.Handle);
             }
         }
 
-        return taken;
+        return count;
     }
 
     // Returns the last chunk whose first entry is not greater than the given one.

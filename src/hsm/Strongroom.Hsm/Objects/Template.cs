@@ -18,9 +18,7 @@ internal sealed class Template
     /// <summary>Those of them that are true.</summary>
     public ObjectFlags Set { get; private set; }
 
-    /// <summary>
-    /// All other attributes in the template. Nested templates are packed (<see cref="AttributeBlob"/>), and integers have no leading zeros.
-    /// </summary>
+    /// <summary>The other attributes. Nested templates are packed, and integers have no leading zeros.</summary>
     public IReadOnlyDictionary<AttributeType, ReadOnlyMemory<byte>> Values => _values;
 
     public IEnumerable<AttributeType> Types { get; private set; } = [];
@@ -48,21 +46,21 @@ internal sealed class Template
     /// <summary>Decodes the template of a new object. Only such a template can contain CKA_SR_DEFAULT_USES.</summary>
     public static Outcome<Template> DecodeNew(RawAttribute[] attributes)
     {
-        int place = Array.FindIndex(attributes, attribute => attribute.Type == AttributeType.SrDefaultUses);
-        if (place < 0)
+        int index = Array.FindIndex(attributes, attribute => attribute.Type == AttributeType.SrDefaultUses);
+        if (index < 0)
         {
             return Decode(attributes);
         }
 
-        if (attributes[place] is not { Nested: null, Value.Span: [0 or 1] } wanted)
+        if (attributes[index] is not { Nested: null, Value.Span: [0 or 1] } defaultUses)
         {
             return Refusals.AttributeValue.On(AttributeType.SrDefaultUses);
         }
 
-        Outcome<Template> template = Decode([.. attributes[..place], .. attributes[(place + 1)..]]);
+        Outcome<Template> template = Decode([.. attributes[..index], .. attributes[(index + 1)..]]);
         if (template.IsOk)
         {
-            template.Value.HasDefaultUses = wanted.Value.Span[0] == 1;
+            template.Value.HasDefaultUses = defaultUses.Value.Span[0] == 1;
         }
 
         return template;
@@ -70,9 +68,9 @@ internal sealed class Template
 
     /// <summary>Adds the attributes that another key requires for this object (CKA_UNWRAP_TEMPLATE, CKA_DERIVE_TEMPLATE).</summary>
     /// <returns>CKR_TEMPLATE_INCONSISTENT if this template contains other values.</returns>
-    public Outcome<Template> MergedWith(ReadOnlySpan<byte> packed)
+    public Outcome<Template> MergedWith(ReadOnlySpan<byte> packedTemplate)
     {
-        Outcome<Template> required = Decode(OpenAttributes.Members(packed), nested: true);
+        Outcome<Template> required = Decode(OpenAttributes.Members(packedTemplate), nested: true);
         if (!required.IsOk)
         {
             return required;
@@ -159,6 +157,7 @@ internal sealed class Template
         && one.Nested?.Length == other.Nested?.Length
         && (one.Nested is null || one.Nested.Zip(other.Nested!, IsSame).All(same => same));
 
+    // Checks one attribute and adds it to this template. Returns the refusal, or null if it was added.
     private Cause? Add(AttributeKinds.Row row, in RawAttribute raw, bool nested)
     {
         if (row.Kind == ValueKind.Template && !nested && raw.Nested is not null) // only one level of nesting

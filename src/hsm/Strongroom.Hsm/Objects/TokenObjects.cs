@@ -51,7 +51,7 @@ internal sealed class TokenObjects
     /// <summary>Returns the index of the objects that a viewer can see, or null if there are none.</summary>
     public ObjectIndex? IndexOf(Viewer viewer) => _indexes.GetValueOrDefault(viewer);
 
-    /// <summary>Whether the owner of a new secret or private key has a key with the same class, type and label.</summary>
+    /// <summary>Whether the owner of a new secret or private key has one with the same class, type and label.</summary>
     public bool HasNamesake(HsmObject key)
     {
         ReadOnlySpan<byte> label = key.Attributes.Get(AttributeType.Label);
@@ -88,7 +88,7 @@ internal sealed class TokenObjects
             }
         }
 
-        // The first loop removes the viewers that remain, so the second one gets those that no longer see the object.
+        // Update the index of each current viewer. Viewers that are then left in the list no longer see the object.
         List<Viewer> formerViewers = old is null ? [] : [.. Viewer.Of(old)];
         foreach (Viewer viewer in Viewer.Of(item))
         {
@@ -122,6 +122,7 @@ internal sealed class TokenObjects
 
     private static bool IsTrusted([NotNullWhen(true)] HsmObject? item) => item is { KeyType: KeyType.Aes or KeyType.Rsa } && item.Has(ObjectFlags.Trusted);
 
+    // Updates the list of trusted keys. The old version is null for a new object, the new one for a removed object.
     private void ReplaceTrusted(HsmObject? old, HsmObject? item)
     {
         if (IsTrusted(old) || IsTrusted(item))

@@ -9,7 +9,6 @@ internal enum ValueKind
     /// <summary>CK_ULONG: eight bytes, little-endian.</summary>
     Number,
 
-    /// <summary>Any bytes.</summary>
     Bytes,
 
     /// <summary>An unsigned integer, big-endian. Stored without leading zeros.</summary>
@@ -21,6 +20,5 @@ internal enum ValueKind
     /// <summary>A list of CK_MECHANISM_TYPE, eight bytes each.</summary>
     Mechanisms,
 
-    /// <summary>A nested template.</summary>
     Template,
 }

@@ -11,10 +11,8 @@ internal readonly record struct Viewer(Viewer.Kind Who, UserId User = default)
         /// <summary>Every crypto-user: for public keys.</summary>
         CryptoUsers,
 
-        /// <summary>The user who created the object.</summary>
         Owner,
 
-        /// <summary>A user with whom the owner shares the object.</summary>
         Shared,
     }
 

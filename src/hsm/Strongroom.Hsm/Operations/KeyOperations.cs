@@ -33,7 +33,7 @@ internal sealed class KeyOperations(
         Outcome<Verdict> verdict = CheckCall(caller, use, call, handle);
         if (!verdict.IsOk)
         {
-            journal.UseWithDigest(who, session.Id, use, call.Number, handle, verdict.Rv, default);
+            journal.UseWithDigest(who, session.Id, use, call.Number, handle, verdict.Rv, digest: default);
         }
 
         return verdict;
@@ -109,7 +109,8 @@ internal sealed class KeyOperations(
         Outcome<DrawnIv> begun = Open(caller, session, use, call, handle);
         if (!begun.IsOk || IsCipher(use))
         {
-            journal.UseWithDigest(who, session.Id, use, call.Number, handle, begun.Rv, default, begun.IsOk ? InParts : null);
+            string? detail = begun.IsOk ? InParts : null;
+            journal.UseWithDigest(who, session.Id, use, call.Number, handle, begun.Rv, digest: default, detail);
         }
 
         return begun;
@@ -138,8 +139,9 @@ internal sealed class KeyOperations(
             }
 
             DrawnIv iv = begun.Value.DrawnIv;
-            DigestStream? data = journal.IsKept && Journal.IsSigned(use) ? new DigestStream(DigestAlgorithm.Sha256) : null;
-            operation = new OpenOperation(use, mechanism, begun.Value, logins.Current(caller), heldKey, data);
+            bool logsDigest = journal.IsKept && Journal.IsSigned(use);
+            DigestStream? auditDigest = logsDigest ? new DigestStream(DigestAlgorithm.Sha256) : null;
+            operation = new OpenOperation(use, mechanism, begun.Value, logins.Current(caller), heldKey, auditDigest);
             Outcome opened = session.Open(operation); // the operation now owns heldKey
             return opened.IsOk ? iv : opened.Cause;
         }
@@ -177,26 +179,27 @@ internal sealed class KeyOperations(
     /// <summary>Ends an operation in several parts, or its first pass.</summary>
     /// <returns>Whether the caller must send all input again.</returns>
     public Outcome<bool> Finish(CallingInstance caller, Session session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output) =>
-        session.Work(use, last: true, new Part(caller, session.Id, signature, default), output, (operation, part, into) =>
+        session.Work(use, last: true, new Part(caller, session.Id, signature, key: default), output, FinishAndLog);
+
+    private Outcome FinishAndLog(OpenOperation operation, Part part, IBufferWriter<byte> output)
+    {
+        AuditSubject who = part.Caller.Subject;
+        Outcome allowed = MayContinue(operation, part.Caller);
+        Outcome done = allowed.IsOk ? operation.Work.Finish(part.Data, output) : allowed;
+        if (done.IsOk && operation.Work.GoesOn) // only the first pass has ended
         {
-            AuditSubject who = part.Caller.Subject;
-            Outcome done = MayContinue(operation, part.Caller);
-            done = done.IsOk ? operation.Work.Finish(part.Data, into) : done;
-            if (done.IsOk && operation.Work.GoesOn)
-            {
-                return done;
-            }
-
-            counters.Count(operation.Use, operation.Mechanism.Name, who.Role, done.Rv);
-            if (!done.IsOk || !IsCipher(operation.Use)) // a cipher was already logged when it began
-            {
-                LogEnd(operation, part.Session, who, done.Rv);
-            }
-
             return done;
-        });
+        }
 
-    /// <summary>C_WrapKey.</summary>
+        counters.Count(operation.Use, operation.Mechanism.Name, who.Role, done.Rv);
+        if (!done.IsOk || !IsCipher(operation.Use)) // a cipher was already logged when it began
+        {
+            LogEnd(operation, part.Session, who, done.Rv);
+        }
+
+        return done;
+    }
+
     public Outcome<WrappedKey> Wrap(CallingInstance caller, SessionId session, in MechanismCall call, ObjectHandle wrappingKey, ObjectHandle handle)
     {
         long began = Stopwatch.GetTimestamp();
@@ -274,7 +277,7 @@ internal sealed class KeyOperations(
         }
     }
 
-    // A digest needs no key. All other operations get their key from the authorisation point.
+    // Checks the caller's permission and leases the key. A digest needs no key, so it gets an empty lease.
     private Outcome<KeyLease> LeaseKey(CallingInstance caller, SessionId session, Use use, ulong mechanism, ObjectHandle handle, bool judgeOnly)
     {
         if (use != Use.Digest)
@@ -327,6 +330,7 @@ internal sealed class KeyOperations(
 
     private static bool IsCipher(Use use) => use is Use.Encrypt or Use.Decrypt;
 
+    // Logs the result of an operation in parts, with the digest of its input if one was computed.
     private void LogEnd(OpenOperation operation, SessionId session, AuditSubject who, Rv result)
     {
         Span<byte> digest = stackalloc byte[AuditDigest.Size];

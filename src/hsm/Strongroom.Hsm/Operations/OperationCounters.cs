@@ -6,10 +6,7 @@ using Strongroom.Metrics;
 
 namespace Strongroom.Hsm.Operations;
 
-/// <summary>
-/// Counts every use of a key by use, mechanism, role and result, every refusal by its return value, and the duration of operations in one
-/// part.
-/// </summary>
+/// <summary>Counts key uses by use, mechanism, role and result, and refusals by code. Times one-part uses.</summary>
 internal sealed class OperationCounters
 {
     // Unknown mechanisms share one name, so that a client can't create counters without limit.
@@ -26,7 +23,7 @@ internal sealed class OperationCounters
     /// parts, because their duration depends on the caller.</param>
     public void Count(Use use, string? mechanism, Role role, Rv rv, long began = 0)
     {
-        Cell cell = _cells.GetOrAdd(new(use, mechanism ?? Unknown), static _ => new Cell());
+        Cell cell = _cells.GetOrAdd(new Kind(use, mechanism ?? Unknown), static _ => new Cell());
         Results results = cell.Roles.GetOrAdd(role, static _ => new Results());
         if (rv != Rv.Ok)
         {
@@ -67,10 +64,7 @@ internal sealed class OperationCounters
         }
     }
 
-    /// <summary>
-    /// Returns the counters by role, and refusals by code. Everybody who can reach the port can read them, so they contain no names of
-    /// users.
-    /// </summary>
+    /// <summary>Returns counters by role and refusals by code. They name no users, as the port is public.</summary>
     public IEnumerable<Counter> ReadByRole()
     {
         yield return Signatures();

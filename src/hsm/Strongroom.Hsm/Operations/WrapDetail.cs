@@ -20,6 +20,7 @@ internal static class WrapDetail
             : $"{exported}, under the key \"{LabelOf(ring, caller, wrappingKey)}\"";
     }
 
+    // Returns the key's label, truncated to fit the event, or "" if the caller can't see the key.
     private static string LabelOf(KeyRing ring, CallingInstance caller, ObjectHandle key)
     {
         string label = ring.See(key, caller) is { IsOk: true } visible ? Encoding.UTF8.GetString(visible.Value.Object.Attributes.Get(AttributeType.Label)) : "";

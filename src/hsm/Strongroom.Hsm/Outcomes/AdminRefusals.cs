@@ -18,14 +18,16 @@ public static class AdminRefusals
     /// <summary>Also names the other parts of a long operation, so that admins can approve all of them in one run.</summary>
     public static Cause RequestWaits(ulong number, string part, int missing, string operation)
     {
-        Cause waits = RequestWaits(number, part, missing);
+        Cause refusal = RequestWaits(number, part, missing);
         string[] codes = [.. OperationTexts.Split(operation).Select(OperationTexts.Code)];
         string note = $"The change is long, so it has {codes.Length} requests: {string.Join(", ", codes)}";
-        return codes.Length == 1 ? waits : waits with { Text = $"{waits.Text}. {note}" };
+        return codes.Length == 1 ? refusal : refusal with { Text = $"{refusal.Text}. {note}" };
     }
 
-    /// <summary>Puts the words that CloudHSM's scripts look for in front of a "request waits" refusal.</summary>
-    // With "now", released clients still report this refusal as ApprovalNeeded, and not as ApprovalPending.
+    /// <summary>
+    /// Prefixes a "request waits" refusal with the words that CloudHSM's scripts look for. It also inserts "now", so
+    /// that released clients still report the refusal as ApprovalNeeded, and not as ApprovalPending.
+    /// </summary>
     public static Cause Requested(Cause waits) =>
         waits with
         {

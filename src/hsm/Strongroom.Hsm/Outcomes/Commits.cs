@@ -81,10 +81,10 @@ internal static class Commits
     }
 
     // If the proposal succeeds, adds the changes that use up the mandate's approvals.
-    private static Proposal<T> WithUseOfMandate<T>(Mandate mandate, ISealedView view, Proposal<T> proposal, Predicate<T> isDone)
+    private static Proposal<T> WithUseOfMandate<T>(Mandate mandate, ISealedView view, Proposal<T> proposal, Predicate<T> isSuccess)
     {
-        Change[] use = isDone(proposal.Value) ? mandate.UseUp(view) : [];
-        return use is [] ? proposal : Proposal.Write(proposal.Value, [.. proposal.Changes, .. use]);
+        Change[] useUp = isSuccess(proposal.Value) ? mandate.UseUp(view) : [];
+        return useUp is [] ? proposal : Proposal.Write(proposal.Value, [.. proposal.Changes, .. useUp]);
     }
 
     private static Cause CauseOf(StoreException refused) => refused is StoreFullException ? Refusals.StoreFull : Refusals.StoreBusy;

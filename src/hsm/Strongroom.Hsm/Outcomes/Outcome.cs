@@ -15,7 +15,6 @@ public readonly record struct Outcome
     [MemberNotNullWhen(false, nameof(Cause))]
     public bool IsOk => Cause is null;
 
-    /// <summary>The return value for PKCS#11.</summary>
     public Rv Rv => Cause?.Rv ?? Rv.Ok;
 
     public static implicit operator Outcome(Cause cause) => new(cause);

@@ -19,7 +19,6 @@ public readonly record struct Outcome<T>
     [MemberNotNullWhen(false, nameof(Cause))]
     public bool IsOk => Cause is null;
 
-    /// <summary>The return value for PKCS#11.</summary>
     public Rv Rv => Cause?.Rv ?? Rv.Ok;
 
     /// <summary>The value. Reading it after a refusal is a bug.</summary>

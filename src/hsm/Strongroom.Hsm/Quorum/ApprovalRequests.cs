@@ -84,7 +84,7 @@ public sealed class ApprovalRequests
             ? Describe(found)
             : null;
 
-    /// <summary>Like <see cref="Find"/>, but creates the request if there is none.</summary>
+    /// <summary>Returns the request for these operations (one per line). Creates and logs it if it is new.</summary>
     /// <param name="requester">Null for the administrator of the HSM's host.</param>
     public async ValueTask<Outcome<RequestInfo>> OpenAsync(
         string operations,
@@ -162,8 +162,8 @@ public sealed class ApprovalRequests
     }
 
     /// <summary>
-    /// Uses up the approval of an operation that happens outside the store. Without one, it opens a request, and the
-    /// refusal names that. The caller acts afterwards.
+    /// Uses up the approval of an operation that the caller then performs outside the store. If the operation is not
+    /// approved, this opens a request and returns a refusal that names the request.
     /// </summary>
     public async ValueTask<Outcome> TakeAsync(string operation, QuorumService service, CancellationToken cancel)
     {
@@ -209,7 +209,7 @@ public sealed class ApprovalRequests
         return opened.IsOk ? AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Operations, opened.Value.Missing, operation) : opened.Cause;
     }
 
-    /// <summary>Opens a request for each part of an operation. Returns the first that lacks approvals.</summary>
+    /// <summary>Opens a request for each part. Returns the first that lacks approvals, or else the first.</summary>
     internal async ValueTask<Outcome<RequestInfo>> OpenPartsAsync(
         string operation,
         QuorumService service,
@@ -257,8 +257,8 @@ public sealed class ApprovalRequests
         );
     }
 
-    // Null if no request approves this part. The permission marks it as used with a random number, so that it
-    // recognizes its own mark if the change is evaluated again.
+    // Returns the mandate for one part of an operation, or null if no request approves that part. The mandate marks the
+    // part as used with a random number, so that it recognizes its own mark if the commit is retried.
     private Mandate? PermitPart(string operation, QuorumService service, bool isFinal)
     {
         ulong mark = RandomNumber.Draw() | 1; // Never 0, which marks an operation as unused.
@@ -333,6 +333,7 @@ public sealed class ApprovalRequests
         return SignerKey.Verify(user.TokenKey, digest, signature.Span) ? user : Refusals.ApprovalWrong;
     }
 
+    // Ends an unused request, and the requests for the other parts of the same operation.
     private Proposal<Outcome> Reject(ISealedView view, RequestRecord asked)
     {
         if (ReadCurrent(view, asked) is not { } request)
@@ -354,18 +355,20 @@ public sealed class ApprovalRequests
         return Proposal.Write(Outcome.Ok, [.. otherParts.Prepend(request).Select(ended => ended.End())]);
     }
 
-    // Whether the request has let an HSM start to leave. That uses no operation up, but the HSM's keys may be gone.
+    // Whether the request is approved and an HSM that it withdraws is already leaving. No operation is marked as used
+    // then, but the HSM's keys may be gone, so the request can't be rejected.
     private bool HasReleasedHsm(ISealedView view, RequestRecord request)
     {
         Member[] named = [.. _state.Membership.Members.Values.Where(member => request.Operations.Contains(OperationTexts.WithdrawHsm(member.Hsm, _cluster)))];
         foreach (Member member in named)
         {
-            view.Version(WithdrawnRecord.PathOf(member.IdentityKey));
+            view.Version(WithdrawnRecord.PathOf(member.IdentityKey)); // makes the change depend on this record
         }
 
         return named.Any(_state.Membership.IsLeaving) && Approvers(request).Count() >= _state.Quorum.Cluster;
     }
 
+    // Numbers and stores a new request, and deletes expired ones. If an equal request exists, returns it unchanged.
     private Proposal<Outcome<RequestInfo>> Propose(ISealedView view, RequestRecord wanted)
     {
         RequestRecord request = wanted with { Number = StoredRequests.Select(other => other.Number).DefaultIfEmpty().Max() + 1 };
@@ -412,6 +415,7 @@ public sealed class ApprovalRequests
         return ValidRequests.FirstOrDefault(request => request.Id == earlier.Id);
     }
 
+    // Returns the signers who are still admins, and still have the key or password with which they approved.
     private IEnumerable<UserRecord> Approvers(RequestRecord request) =>
         from signer in request.Signers
         let user = _state.Users.Find(signer.User)

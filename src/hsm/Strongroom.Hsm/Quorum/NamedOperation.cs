@@ -45,7 +45,9 @@ public readonly record struct NamedOperation(ApprovedOperation Operation, string
     internal static string? Describe(KeyServices withdrawn) =>
         OperationTexts.RemovedKeys(withdrawn.HasFlag(KeyServices.Approvals), withdrawn.HasFlag(KeyServices.MultiFactor));
 
-    /// <summary>Whether a token for this operation permits the wanted one. Without a key, it permits any key.</summary>
-    // Released clients ask for such tokens, and approvers see them as "ANY key".
+    /// <summary>
+    /// Whether a token for this operation permits the wanted one. A token that names no key permits any key. Released
+    /// clients ask for such tokens, and approvers see them as "ANY key".
+    /// </summary>
     internal bool Covers(NamedOperation? wanted) => wanted is { } other && (this == other || this == other with { Key = null });
 }

@@ -39,7 +39,6 @@ internal sealed class QuorumToken(
     /// <summary>Users whose signatures were valid, with the keys that verified them.</summary>
     public IReadOnlyList<(UserId User, ReadOnlyMemory<byte> Key)> Signers { get; set; } = [];
 
-    /// <summary>Whether there are enough approvals.</summary>
     public bool IsApproved { get; set; }
 
     /// <summary>Number of refused operations that have taken it.</summary>

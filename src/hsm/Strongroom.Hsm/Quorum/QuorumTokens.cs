@@ -88,7 +88,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         }
     }
 
-    /// <summary>Takes an approved token of this login. With judgeOnly, it only checks that there is one.</summary>
+    /// <summary>Removes a matching, approved token; false if there is none. With judgeOnly, the token stays.</summary>
     /// <param name="isGood">Whether its signers may still approve.</param>
     public bool Take(
         CallingInstance caller,
@@ -130,10 +130,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         }
     }
 
-    /// <summary>
-    /// Returns the token of a refused operation, so that it can be used again. This does not happen if tokens were deleted meanwhile, or if
-    /// its attempts are used up.
-    /// </summary>
+    /// <summary>Makes a refused operation's token usable again, unless tokens were deleted or no try is left.</summary>
     public void GiveBack(QuorumToken token, int deletions)
     {
         lock (_lock)
@@ -186,8 +183,8 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         }
     }
 
-    // [format, cluster, HSM, service, role, user, key, nonce], and with an operation also [… operation, target, role of the target]. So approvers can read what
-    // they approve.
+    // Encodes what approvers read and sign: [format, cluster, HSM, service, role, user, key, nonce]. For a named
+    // operation, the array continues with the operation, its target and the target's role.
     private byte[] Describe(Login login, QuorumService service, ObjectHandle key, NamedOperation? operation)
     {
         Span<byte> nonce = stackalloc byte[NonceSize];

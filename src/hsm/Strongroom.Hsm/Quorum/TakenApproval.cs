@@ -6,7 +6,6 @@ namespace Strongroom.Hsm.Quorum;
 /// </summary>
 internal sealed class TakenApproval(QuorumTokens tokens, QuorumToken token, int deletions)
 {
-    /// <summary>The approved token and its signers.</summary>
     public QuorumToken Token => token;
 
     /// <summary>

@@ -38,10 +38,11 @@ public sealed class AdminPasswordRequests
 
         foreach (AdminCredential credential in credentials.Where(credential => !HasSecondFactor(credential.Name)))
         {
-            Outcome done = (await _credentials.AuthenticateAsync([credential with { Signature = default }], "check the password", cancel)).WithoutValue();
-            if (!done.IsOk)
+            AdminCredential passwordOnly = credential with { Signature = default };
+            var authenticated = await _credentials.AuthenticateAsync([passwordOnly], "check the password", cancel);
+            if (!authenticated.IsOk)
             {
-                return done;
+                return authenticated.Cause;
             }
 
             await _journal.RecordPasswordCheckAsync(_users.NameForAudit(credential.Name, Role.Admin), Rv.Ok);
@@ -57,18 +58,18 @@ public sealed class AdminPasswordRequests
     /// <param name="answer">See <see cref="ApprovalRequests.ApproveAsync"/>.</param>
     public async ValueTask<Outcome> ApproveAsync(string id, IReadOnlyList<AdminCredential> credentials, string answer, CancellationToken cancel)
     {
-        Outcome<RequestRecord> found = await _requests.FindByIdAsync(id, cancel);
-        if (!found.IsOk)
+        Outcome<RequestRecord> request = await _requests.FindByIdAsync(id, cancel);
+        if (!request.IsOk)
         {
-            return found.Cause;
+            return request.Cause;
         }
 
-        Outcome done = _credentials.MayApprove(found.Value.Service)
-            ? await AddApprovalsAsync(found.Value, credentials, answer, cancel)
+        Outcome done = _credentials.MayApprove(request.Value.Service)
+            ? await AddApprovalsAsync(request.Value, credentials, answer, cancel)
             : Refusals.PasswordsDontApprove;
         foreach (string admin in credentials.Select(credential => credential.Name).Distinct())
         {
-            await new ApprovalEvents(_journal, _users).DecidedAsync(Events.ApproveRequest, found.Value, admin, sender: null, done.Rv);
+            await new ApprovalEvents(_journal, _users).DecidedAsync(Events.ApproveRequest, request.Value, admin, sender: null, done.Rv);
         }
 
         return done;
@@ -82,8 +83,9 @@ public sealed class AdminPasswordRequests
     )
     {
         // The id is random, so a signature is valid for only one request.
-        string statement =
-            $"approve request {request.Number} with the code {OperationTexts.Code(request.Text)} and the id {request.Id}: {OperationTexts.Escape(string.Join("; ", request.Operations))}";
+        string code = OperationTexts.Code(request.Text);
+        string operations = OperationTexts.Escape(string.Join("; ", request.Operations));
+        string statement = $"approve request {request.Number} with the code {code} and the id {request.Id}: {operations}";
         Outcome<UserRecord[]> admins = await _credentials.AuthenticateAsync(credentials, statement, cancel);
         if (!admins.IsOk)
         {

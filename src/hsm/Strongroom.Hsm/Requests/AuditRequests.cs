@@ -80,7 +80,7 @@ public sealed class AuditRequests
         return ListDepartures();
     }
 
-    /// <summary>Like <see cref="ListFormerHsms"/>, for the control socket.</summary>
+    /// <summary>Lists the former HSMs and when they left, without a permission check. For the control socket.</summary>
     public (string Hsm, DateTimeOffset Left)[] ListDepartures() => FormerHsms.Of(_state, _cluster);
 
     /// <summary>Reads a part of an audit log segment. For admins.</summary>
@@ -136,7 +136,7 @@ public sealed class AuditRequests
         return permitted;
     }
 
-    /// <summary>Reads the plain form of a segment, for the HSM itself, which forwards its log.</summary>
+    /// <summary>Reads part of an uncompressed segment without a permission check, for log forwarding.</summary>
     public AuditPart? ReadOwn(uint segment, long offset) => _log?.Read(segment, compressed: false, offset);
 
     public ulong LastEvent => _log?.LastSequence ?? 0;
@@ -147,7 +147,7 @@ public sealed class AuditRequests
     /// <inheritdoc cref="AuditLog.Reserve"/>
     public EventRoom? Reserve(RoomClaim claim, int textBytes) => _log is null ? EventRoom.Unneeded : _log.Reserve(claim, textBytes);
 
-    /// <summary>Like <see cref="Reserve(RoomClaim, int)"/>, but a logged-in admin always has an admin's claim.</summary>
+    /// <summary>Reserves log space for an event. A logged-in admin always gets <see cref="RoomClaim.Admin"/>.</summary>
     public EventRoom? Reserve(RoomClaim claim, CallingInstance caller, int textBytes) =>
         Reserve(_logins.Current(caller) is { Role: Role.Admin } ? RoomClaim.Admin : claim, textBytes);
 
@@ -155,8 +155,8 @@ public sealed class AuditRequests
     public (bool IsFull, bool IsFailing) Trouble => _log?.ReadStatus() is { } status ? (status.IsFull, status.Failure is not null) : (false, false);
 
     /// <summary>
-    /// Whether the log contains existing keys that an earlier release used to encrypt with CKM_AES_GCM. Outside FIPS mode, that release may
-    /// have used an IV of zeros for all their messages.
+    /// Counts the existing keys with which, according to the log, an earlier release encrypted using CKM_AES_GCM.
+    /// Outside FIPS mode, that release may have used an IV of zeros for all their messages.
     /// </summary>
     public async Task<EarlierGcmUse> FindEarlierGcmUseAsync(CancellationToken cancel)
     {

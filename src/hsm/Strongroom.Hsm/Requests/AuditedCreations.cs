@@ -18,12 +18,12 @@ internal sealed class AuditedCreations(SessionTable sessions, KeyEvents events)
         MechanismEvent kind,
         ulong? mechanism,
         ObjectHandle from,
-        Func<ValueTask<Outcome<ObjectHandle>>> work,
+        Func<ValueTask<Outcome<ObjectHandle>>> create,
         ObjectHandle? other = null
     )
     {
         AuditSubject who = caller.Subject;
-        Outcome<ObjectHandle> made = await RunAsync(caller, session, work);
+        Outcome<ObjectHandle> made = await RunAsync(caller, session, create);
         ObjectHandle handle = made.IsOk ? made.Value : ObjectHandle.None;
         events.Created(caller, kind.Of(who, made.Rv, session, mechanism, handle, from), handle);
         if (other is { } second)

@@ -60,7 +60,6 @@ public sealed class ClusterRequests
         return permitted.IsOk ? _state.Settings : permitted.Cause;
     }
 
-    /// <summary>Returns the public settings by name.</summary>
     public IReadOnlyList<(string Name, string Value)> ListOpenSettings() =>
         [.. Offered.Where(setting => setting.IsOpen).Select(setting => (setting.Name, setting.Show(_state.Settings)))];
 
@@ -85,17 +84,13 @@ public sealed class ClusterRequests
         string? detail = wanted.IsOk ? string.Join(' ', named.Select(setting => $"{setting.Name}={setting.Show(wanted.Value)}")) : null;
 
         // Admins must not be asked to approve a change that will fail.
-        Outcome done = _gate.CheckRole(caller, Permission.ChangeSettings).Cause
-            ?? wanted.Cause
-            ?? RefuseSettings(wanted.Value)
-            ?? await _gate.RunAsync(
-                caller,
-                Permission.ChangeSettings,
-                mandate => _committer.TryAsync(mandate, view => ProposeSettings(view, wanted.Value, ApplyChanges(_state.Settings, changes).Value), cancel),
-                operationText: $"change the cluster's settings: {detail}"
-            );
+        Cause? refusal = _gate.CheckRole(caller, Permission.ChangeSettings).Cause ?? wanted.Cause ?? RefuseSettings(wanted.Value);
+        string text = $"change the cluster's settings: {detail}";
+        Outcome done = refusal ?? await _gate.RunAsync(caller, Permission.ChangeSettings, Commit, operationText: text);
         _journal.Management(caller, Events.ChangeSetting.Of(who, done.Rv, detail));
         return done;
+
+        ValueTask<Outcome> Commit(Mandate mandate) => _committer.TryAsync(mandate, view => ProposeSettings(view, wanted.Value, changes), cancel);
     }
 
     /// <summary>Turns auto-join on in a cluster that has no admin yet. The creator of the cluster can do this.</summary>
@@ -147,10 +142,11 @@ public sealed class ClusterRequests
         return ChangeCertificateAsync(caller, Permission.RenewCertificate, detail: null, renew, operationText);
     }
 
+    // Refuses settings whose format some HSM can't read, or that require a FIPS provider which this HSM lacks.
     private Cause? RefuseSettings(ClusterSettings wanted)
     {
-        bool lacksForm = wanted.NeedsForm && _state.Membership.WrittenForm < ClusterSettings.Form;
-        if (lacksForm || (wanted.NeedsNewestForm && !_state.Membership.CanAllRead(FormRecord.OnDemand)))
+        bool lacksFormat = wanted.NeedsForm && _state.Membership.WrittenForm < ClusterSettings.Form;
+        if (lacksFormat || (wanted.NeedsNewestForm && !_state.Membership.CanAllRead(FormRecord.OnDemand)))
         {
             return Refusals.ProgramTooOld;
         }
@@ -158,19 +154,20 @@ public sealed class ClusterRequests
         return wanted.RequireFipsProvider && !_options.FipsProvider ? Refusals.NoFipsProvider : null;
     }
 
-    // `wanted` is the defaults with the changes applied. `settings` is the present settings with them applied.
-    private Proposal<Outcome> ProposeSettings(ISealedView view, ClusterSettings wanted, ClusterSettings settings)
+    // Applies the changes to the present settings. `wanted` is the defaults with the same changes, and is only checked.
+    private Proposal<Outcome> ProposeSettings(ISealedView view, ClusterSettings wanted, IReadOnlyList<(string Name, string Value)> requested)
     {
+        ClusterSettings settings = ApplyChanges(_state.Settings, requested).Value;
         bool changesUnwrap = settings.TrustedGcmUnwrap != _state.Settings.TrustedGcmUnwrap;
-        Change[]? form = settings.NeedsNewestForm ? FormRecord.Demand(_state.Membership, view) : [];
+        Change[]? formatUpgrade = settings.NeedsNewestForm ? FormRecord.Demand(_state.Membership, view) : [];
         bool canStoreUnwrap = _state.Membership.WrittenForm >= ModuleRecord.Form;
-        if (form is null || (changesUnwrap && !canStoreUnwrap)) // form is null if an HSM can't read the newest format
+        if (formatUpgrade is null || (changesUnwrap && !canStoreUnwrap)) // null: an HSM can't read the newest format
         {
             return Proposal.Refuse<Outcome>(Refusals.ProgramTooOld);
         }
 
         Change[] unwrap = changesUnwrap ? [GcmUnwrapRecord.Put(settings.TrustedGcmUnwrap)] : [];
-        Change[] changes = [Change.Put(ClusterSettings.Path, settings.Write()), .. form, .. unwrap];
+        Change[] changes = [Change.Put(ClusterSettings.Path, settings.Write()), .. formatUpgrade, .. unwrap];
         return RefuseSettings(wanted) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : Proposal.Write(Outcome.Ok, changes);
     }
 

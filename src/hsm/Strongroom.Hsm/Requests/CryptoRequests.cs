@@ -96,7 +96,6 @@ public sealed class CryptoRequests
         return open.IsOk ? _operations.Update(caller, open.Value, use, data, key, output) : open.WithoutValue();
     }
 
-    /// <summary>Ends an operation in several parts.</summary>
     public Outcome Finish(CallingInstance caller, SessionId session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output) =>
         FinishPass(caller, session, use, signature, output).WithoutValue();
 
@@ -157,6 +156,7 @@ public sealed class CryptoRequests
 
     private HsmObject? Find(CallingInstance caller, ObjectHandle key) => key.IsSession ? caller.Objects.Find(key) : _state.Objects.Find(key);
 
+    // Returns a mechanism's details, without the decrypt and unwrap flags if PKCS#1 decryption is turned off for it.
     private MechanismDetail Describe(Mechanism mechanism)
     {
         MechanismDetail detail = mechanism.Detail;

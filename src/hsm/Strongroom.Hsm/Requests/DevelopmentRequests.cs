@@ -36,8 +36,12 @@ public sealed class DevelopmentRequests
     }
 
     /// <summary>C_InitToken. It does not check the present PIN, because tests expect a token that has none yet.</summary>
-    public ValueTask<Outcome> InitTokenAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ReadOnlyMemory<byte> label, CancellationToken cancel) =>
-        EmptyAsync(caller, pin, Role.Admin, Encoding.UTF8.GetString(label.Span).Split('\0')[0].Replace('\uFFFD', '?').TrimEnd(' '), cancel);
+    public ValueTask<Outcome> InitTokenAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ReadOnlyMemory<byte> label, CancellationToken cancel)
+    {
+        // The label ends at a zero byte or is padded with spaces. Bytes that are not UTF-8 become "?".
+        string text = Encoding.UTF8.GetString(label.Span).Split('\0')[0].Replace('\uFFFD', '?').TrimEnd(' ');
+        return EmptyAsync(caller, pin, Role.Admin, text, cancel);
+    }
 
     /// <summary>Leaves only admin and the PIN's crypto-user, both with the PIN's password. Their logins continue if they had this password.</summary>
     public ValueTask<Outcome> ResetAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, CancellationToken cancel) =>
@@ -49,6 +53,7 @@ public sealed class DevelopmentRequests
         || !_state.Anchors.IsEmpty
         || !_state.Kms.Partners.IsEmpty;
 
+    // Deletes all objects, and all users except "admin" and, for the role CryptoUser, the user that the PIN names.
     private async ValueTask<Outcome> EmptyAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, Role role, string? label, CancellationToken cancel)
     {
         if (!_isDevelopment)

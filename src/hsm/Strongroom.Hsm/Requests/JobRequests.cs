@@ -43,7 +43,7 @@ public sealed class JobRequests
     /// <summary>Whether the cluster's settings have a receiver of the audit logs at this address.</summary>
     public bool HasReceiver(string address) => RetentionRules.HasReceiver(_state.Shared, address);
 
-    /// <summary>Records that the holders of both sets of shares agree to replace the present set.</summary>
+    /// <summary>Records that the holders of both share sets agree to the replacement, if that job is approved.</summary>
     public async ValueTask<Outcome> NoteHoldersAsync(string presentSet, string newSet, CancellationToken cancel) =>
         _rules.FindApproved(Files.JobNames.Shares) is null
             ? Outcome.Ok
@@ -54,9 +54,10 @@ public sealed class JobRequests
         _state.ModuleRecords.GetValueOrDefault(JobRules.ConsentPath)?.Content.Span.SequenceEqual(HashOf(presentSet, newSet)) == true;
 
     // The hash includes the job's record, so that the holders must agree again if the job is cancelled.
-    private byte[] HashOf(string presentSet, string newSet) =>
-        SHA256.HashData([
-            .. Encoding.UTF8.GetBytes($"{presentSet}\n{newSet}\n"),
-            .. _state.Shared.ByName.GetValueOrDefault(JobRules.Prefix + Files.JobNames.Shares)?.Content.ToArray() ?? [],
-        ]);
+    private byte[] HashOf(string presentSet, string newSet)
+    {
+        SharedRecord? job = _state.Shared.ByName.GetValueOrDefault(JobRules.Prefix + Files.JobNames.Shares);
+        byte[] jobContent = job?.Content.ToArray() ?? [];
+        return SHA256.HashData([.. Encoding.UTF8.GetBytes($"{presentSet}\n{newSet}\n"), .. jobContent]);
+    }
 }

@@ -87,7 +87,7 @@ public sealed class KeyPartnerRequests
             name,
             Refusals.KeyPartnerName,
             $"{name}, which signs with {Convert.ToHexStringLower(partner.Key.Span)}",
-            async mandate => FindRefusal(partner) is { } refusal ? refusal : await WriteAsync(mandate, partner, cancel),
+            async mandate => FindRefusal(partner) ?? await _committer.TryAsync(mandate, view => ProposeEnrolment(view, partner), cancel),
             partner.Key.IsEmpty ? null : new InstanceKey(partner.Key.Span)
         );
     }
@@ -126,6 +126,7 @@ public sealed class KeyPartnerRequests
         return received.IsOk ? received.Value.Key : received.Cause;
     }
 
+    // Checks that the caller may list partners, and that the cluster has a KMS.
     private Outcome MayList(CallingInstance caller)
     {
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ListKmsServers);
@@ -147,41 +148,34 @@ public sealed class KeyPartnerRequests
         return partner.Key.Span.SequenceEqual(_post.PublicKey) ? Refusals.KeyPartnerSelf : null;
     }
 
-    private static Proposal<Outcome> ProposeRemoval(ISealedView view, string path)
+    private static Proposal<Outcome> ProposeRemoval(ISealedView view, string path) =>
+        view.Version(path) is null ? Proposal.Refuse<Outcome>(Refusals.KeyPartnerMissing) : Proposal.Write(Outcome.Ok, Change.Delete(path));
+
+    // Stores a new partner. Enrolling the same name and key again succeeds without a change.
+    private Proposal<Outcome> ProposeEnrolment(ISealedView view, KeyPartner partner)
     {
-        Proposal<Outcome> missing = Proposal.Refuse<Outcome>(Refusals.KeyPartnerMissing);
-        return view.Version(path) is null ? missing : Proposal.Write(Outcome.Ok, Change.Delete(path));
+        string path = KmsRecords.PathOfPartner(partner.Name);
+        view.Version(path); // makes the change depend on the record
+        if (_state.Membership.WrittenForm < KmsRecords.FormOfPartners)
+        {
+            return Proposal.Refuse<Outcome>(Refusals.KeyPartnersTooNew);
+        }
+
+        if (_post.Find(partner.Key) is { } enrolled)
+        {
+            return Proposal.Refuse(enrolled.Name == partner.Name ? Outcome.Ok : Refusals.KeyPartnerThere);
+        }
+
+        if (_state.Kms.Partners.ContainsKey(partner.Name))
+        {
+            return Proposal.Refuse<Outcome>(Refusals.KeyPartnerThere);
+        }
+
+        if (_state.Kms.Partners.Count >= MaxPartners)
+        {
+            return Proposal.Refuse<Outcome>(Refusals.TooManyKeyPartners);
+        }
+
+        return Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(partner)));
     }
-
-    private ValueTask<Outcome> WriteAsync(Mandate mandate, KeyPartner partner, CancellationToken cancel) =>
-        _committer.TryAsync(
-            mandate,
-            view =>
-            {
-                string path = KmsRecords.PathOfPartner(partner.Name);
-                view.Version(path); // makes the change depend on the record
-                if (_state.Membership.WrittenForm < KmsRecords.FormOfPartners)
-                {
-                    return Proposal.Refuse<Outcome>(Refusals.KeyPartnersTooNew);
-                }
-
-                if (_post.Find(partner.Key) is { } enrolled)
-                {
-                    return Proposal.Refuse(enrolled.Name == partner.Name ? Outcome.Ok : Refusals.KeyPartnerThere);
-                }
-
-                if (_state.Kms.Partners.ContainsKey(partner.Name))
-                {
-                    return Proposal.Refuse<Outcome>(Refusals.KeyPartnerThere);
-                }
-
-                if (_state.Kms.Partners.Count >= MaxPartners)
-                {
-                    return Proposal.Refuse<Outcome>(Refusals.TooManyKeyPartners);
-                }
-
-                return Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(partner)));
-            },
-            cancel
-        );
 }

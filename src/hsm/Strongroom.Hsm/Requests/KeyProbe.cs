@@ -5,7 +5,7 @@ public sealed class KeyProbe(AuditRequests audit, TimeProvider clock)
 {
     public DateTimeOffset Now => clock.GetUtcNow();
 
-    /// <returns>Why this HSM uses no key now; null if it does.</returns>
+    /// <summary>Encrypts and decrypts with a temporary key. Returns why that fails now, or null if it works.</summary>
     public string? Run()
     {
         if (!audit.Admits)

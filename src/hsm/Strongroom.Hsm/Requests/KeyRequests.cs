@@ -127,8 +127,8 @@ public sealed class KeyRequests
     public Outcome<byte[]> DeriveSecret(CallingInstance caller, SessionId session, MechanismCall mechanism, ObjectHandle baseKey, ulong length)
     {
         AuditSubject who = caller.Subject;
-        ObjectHandle name = ObjectHandle.None; // an unused handle that stands for the secret in the audit log
-        Outcome<byte[]> secret = _creations.Refusal(caller, session) ?? _maker.DeriveSecret(caller, mechanism, baseKey, length, out name);
+        ObjectHandle logHandle = ObjectHandle.None; // an unused handle that stands for the secret in the audit log
+        Outcome<byte[]> secret = _creations.Refusal(caller, session) ?? _maker.DeriveSecret(caller, mechanism, baseKey, length, out logHandle);
         Log(Events.DeriveKey, baseKey);
         if (MechanismCatalog.Find(mechanism.Number, Use.Derive)?.OtherKeyOf(mechanism) is { } other)
         {
@@ -143,7 +143,7 @@ public sealed class KeyRequests
         return secret;
 
         void Log(MechanismEvent kind, ObjectHandle source) =>
-            _journal.Management(caller, kind.Of(who, secret.Rv, session, mechanism.Number, secret.IsOk ? name : ObjectHandle.None, source));
+            _journal.Management(caller, kind.Of(who, secret.Rv, session, mechanism.Number, secret.IsOk ? logHandle : ObjectHandle.None, source));
     }
 
     /// <summary>C_EncapsulateKey. Returns a new shared secret as a key, and its ciphertext for the peer.</summary>
@@ -181,18 +181,12 @@ public sealed class KeyRequests
         );
 
     /// <summary>Lets a crypto-user use a key. For the key's owner.</summary>
-    public async ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle key, string user, CancellationToken cancel)
-    {
-        AuditSubject who = caller.Subject;
-        return LogShare(caller, who, Events.ShareKey, key, user, await _sharing.ShareAsync(caller, key, user, cancel));
-    }
+    public async ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle key, string user, CancellationToken cancel) =>
+        LogShare(caller, caller.Subject, Events.ShareKey, key, user, await _sharing.ShareAsync(caller, key, user, cancel));
 
     /// <summary>Ends a crypto-user's right to use a key. For the key's owner. The user's next request is refused, even in an open session.</summary>
-    public async ValueTask<Outcome> UnshareAsync(CallingInstance caller, ObjectHandle key, string user, CancellationToken cancel)
-    {
-        AuditSubject who = caller.Subject;
-        return LogShare(caller, who, Events.UnshareKey, key, user, await _sharing.UnshareAsync(caller, key, user, cancel));
-    }
+    public async ValueTask<Outcome> UnshareAsync(CallingInstance caller, ObjectHandle key, string user, CancellationToken cancel) =>
+        LogShare(caller, caller.Subject, Events.UnshareKey, key, user, await _sharing.UnshareAsync(caller, key, user, cancel));
 
     /// <summary>Returns who owns and who may use a key. For every user who can see the key.</summary>
     public Outcome<KeyInfo> GetInfo(CallingInstance caller, ObjectHandle key) => _sharing.Describe(caller, key);

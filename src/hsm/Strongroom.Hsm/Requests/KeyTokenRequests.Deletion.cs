@@ -37,7 +37,7 @@ public sealed partial class KeyTokenRequests
     /// <returns>When the key is deleted.</returns>
     public async ValueTask<Outcome<DateTimeOffset>> ScheduleEndAsync(CallingInstance caller, KmsCall call, int days, CancellationToken cancel)
     {
-        // SetEndAsync takes 0 as a cancellation. So 0 becomes -1, which it refuses and logs as a wrong waiting period.
+        // 0 days would cancel the deletion. So 0 becomes -1, which is refused and logged as a wrong waiting period.
         Outcome done = await SetEndAsync(caller, call, days == 0 ? -1 : days, version: null, cancel);
         return done.IsOk ? _ring.EndOf(call.Key) ?? _clock.Wall : done.Cause;
     }
@@ -52,30 +52,31 @@ public sealed partial class KeyTokenRequests
     public Outcome<IReadOnlyList<(string Key, bool IsEnding, ulong Version)>> ListEnds(CallingInstance caller, string after, int most)
     {
         Outcome permitted = _ring.Admit(caller);
-        return permitted.IsOk
-            ? _state
-                .Kms.Deletions.Values.Where(deletion => string.CompareOrdinal(deletion.Key, after) > 0)
-                .OrderBy(deletion => deletion.Key, StringComparer.Ordinal)
-                .Take(most)
-                .Select(deletion => (deletion.Key, !deletion.IsCancelled, deletion.Version))
-                .ToArray()
-            : permitted.Cause;
+        if (!permitted.IsOk)
+        {
+            return permitted.Cause;
+        }
+
+        var later = _state.Kms.Deletions.Values.Where(deletion => string.CompareOrdinal(deletion.Key, after) > 0);
+        var page = later.OrderBy(deletion => deletion.Key, StringComparer.Ordinal).Take(most);
+        return page.Select(deletion => (deletion.Key, !deletion.IsCancelled, deletion.Version)).ToArray();
     }
 
+    // Schedules a deletion, or cancels it if days is 0. A repeated or outdated message succeeds without a change.
     private Proposal<Outcome> ProposeDeletion(ISealedView view, KmsKeyId key, int days, ulong? version)
     {
         string path = KmsRecords.PathOfEnd(key.ToString());
         ScheduledDeletion? scheduled = view.Version(path) is null ? null : _state.Kms.Deletions.GetValueOrDefault(key.ToString());
         bool cancels = days == 0;
-        bool isEnding = scheduled is { IsCancelled: false };
-        bool keepsState = cancels ? !isEnding : isEnding;
-        bool isKnownOrOutdated = version is null ? keepsState : version <= scheduled?.Version;
+        bool isScheduled = scheduled is { IsCancelled: false };
+        bool changesNothing = cancels ? !isScheduled : isScheduled;
+        bool isKnownOrOutdated = version is null ? changesNothing : version <= scheduled?.Version;
         if (isKnownOrOutdated)
         {
             return Proposal.Refuse(Outcome.Ok);
         }
 
-        if (isEnding && _ring.HasEnded(key))
+        if (isScheduled && _ring.HasEnded(key)) // the waiting period is over, so it is too late to cancel
         {
             return Proposal.Refuse<Outcome>(cancels ? Refusals.KmsKeyEnded : Outcome.Ok);
         }
@@ -87,7 +88,7 @@ public sealed partial class KeyTokenRequests
             return Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(deletion)));
         }
 
-        if (keepsState) // the older record format has no version, so there is nothing to update
+        if (changesNothing) // the older record format has no version, so there is nothing to update
         {
             return Proposal.Refuse(Outcome.Ok);
         }

@@ -111,7 +111,7 @@ public sealed partial class KeyTokenRequests
         return keys;
     }
 
-    /// <summary>Whether the key of a token can be used. This is for this HSM itself, which verifies a copy of the KMS's records.</summary>
+    /// <summary>Whether this HSM can open a token, as tested by renewing it. For checking a copy of the KMS.</summary>
     public bool Opens(KmsKeyId id, ReadOnlyMemory<byte> token) => _secrets.Follow() && _ring.Renew(id, token).IsOk;
 
     /// <summary>Creates a key. For RSA this takes tenths of a second.</summary>
@@ -163,12 +163,12 @@ public sealed partial class KeyTokenRequests
         IBufferWriter<byte>? revealed
     ) => UseToken<(ReadOnlyMemory<byte>, ReadOnlyMemory<byte>)>(caller, Sealing, call, token, KeySpec.EncryptDecrypt, key =>
         {
-            if (!IsSymmetric(key) || KeySpec.Find(spec) is not { Class: ObjectClass.PrivateKey } kind)
+            if (!IsSymmetric(key) || KeySpec.Find(spec) is not { Class: ObjectClass.PrivateKey } pairSpec)
             {
                 return Refusals.KmsKeySpec;
             }
 
-            var allowed = _maker.Find(spec, kind.Row.Usages.First()); // any usage will do; this checks the mode
+            var allowed = _maker.Find(spec, pairSpec.Row.Usages.First()); // any usage will do; this checks the mode
             if (!allowed.IsOk)
             {
                 return allowed.Cause;
@@ -233,13 +233,13 @@ public sealed partial class KeyTokenRequests
     ) =>
         UseToken<bool>(caller, new TokenUse(AuditOperation.UseKeyToken, use, KeyAlgorithm.NameOf(algorithm)), call, token, usage: null, key =>
             {
-                if (KeyAlgorithm.Find(algorithm, key, use) is not { } found)
+                if (KeyAlgorithm.Find(algorithm, key, use) is not { } implementation)
                 {
                     return Refusals.KmsAlgorithm;
                 }
 
-                Cause? refusal = found.MechanismOf(isDigest) is { } equivalent ? _fips.Refuse(use, equivalent, key.Key, data.Span) : null;
-                Outcome done = refusal ?? found.Run(use, key.Key, isDigest, data.Span, signature.Span, output);
+                Cause? refusal = implementation.MechanismOf(isDigest) is { } equivalent ? _fips.Refuse(use, equivalent, key.Key, data.Span) : null;
+                Outcome done = refusal ?? implementation.Run(use, key.Key, isDigest, data.Span, signature.Span, output);
                 return done.IsOk ? true : done.Cause;
             })
             .WithoutValue();
@@ -302,6 +302,7 @@ public sealed partial class KeyTokenRequests
             ? Proposal.Refuse<Outcome>(Refusals.NotAKmsServer)
             : Proposal.Write(Outcome.Ok, Change.Put(KmsRecords.PathOfRenewal(server), KmsRecords.Write(new Renewal(server, oldest))));
 
+    // Returns the epochs from 2 to newest whose domain key this HSM has, in ascending order.
     private ulong[] MetadataEpochs(ulong newest)
     {
         var afterFirst = _state.Kms.Epochs.Values.Where(epoch => epoch.Number > 1 && epoch.Number <= newest);
@@ -311,7 +312,7 @@ public sealed partial class KeyTokenRequests
 
     private static bool IsSymmetric(KeyToken key) => key.Key is SecretKey;
 
-    // The plaintext is cleared after the work.
+    // Decrypts a ciphertext with a token's symmetric key, passes the plaintext to the work, and then clears it.
     private Outcome<T> UseDecrypted<T>(
         CallingInstance caller,
         KmsCall call,
@@ -342,7 +343,7 @@ public sealed partial class KeyTokenRequests
     {
         long began = Stopwatch.GetTimestamp();
         Outcome<KeyToken> key = _ring.Use(caller, call.Key, token, usage);
-        Outcome<T> done = key.Cause!;
+        Outcome<T> done = key.Cause!; // replaced below unless the token was refused
         if (key.IsOk)
         {
             try
@@ -361,6 +362,7 @@ public sealed partial class KeyTokenRequests
         return done;
     }
 
+    // Checks that the caller is an enrolled KMS server, runs the work, and logs the result.
     private Outcome<T> RunLogged<T>(CallingInstance caller, DetailEvent kind, KmsCall call, Func<Outcome<T>> work)
     {
         Outcome permitted = _ring.Admit(caller);

@@ -65,14 +65,12 @@ public sealed class KmsRotationRequests
             name,
             Refusals.KmsServerName,
             OperationTexts.Target(name, next.ToArray()),
-            mandate =>
-                _committer.TryAsync(
-                    mandate,
-                    view => Find(view, name) is { } server ? EnrolNext(server, next) : Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown),
-                    cancel
-                ),
+            mandate => _committer.TryAsync(mandate, view => ProposeRotation(view, name, next), cancel),
             next
         );
+
+    private Proposal<Outcome> ProposeRotation(ISealedView view, string name, InstanceKey next) =>
+        Find(view, name) is { } server ? EnrolNext(server, next) : Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown);
 
     /// <summary>Sets the interval at which servers replace their identities; 0 days: never. For admins.</summary>
     public ValueTask<Outcome> ScheduleAsync(CallingInstance caller, ulong days, CancellationToken cancel)
@@ -95,7 +93,7 @@ public sealed class KmsRotationRequests
         }
     }
 
-    /// <summary>Stores which epoch's key encrypts a server's records. Returns which keys it must replace.</summary>
+    /// <summary>Stores the epoch whose key now encrypts a server's records, and tells it what to rotate next.</summary>
     public async ValueTask<Outcome<RotationOrders>> FollowAsync(CallingInstance caller, ulong reached, CancellationToken cancel)
     {
         Outcome done = _ring.Admit(caller);
@@ -104,13 +102,7 @@ public sealed class KmsRotationRequests
         reached = Math.Min(reached, _state.Kms.SealingEpoch);
         if (done.IsOk && reached > Math.Max(1, Current.Reached) && CanWrite)
         {
-            done = await ChangeAsync(
-                caller,
-                Events.UseMetadataKey,
-                $"epoch {reached}",
-                _ => Write(Put(Current with { Reached = Math.Max(reached, Current.Reached) })),
-                cancel
-            );
+            done = await ChangeAsync(caller, Events.UseMetadataKey, $"epoch {reached}", _ => ProposeReached(), cancel);
         }
 
         // Read before MetadataEpoch, so that the answer never has a MetadataEpoch that is older than this value.
@@ -126,6 +118,8 @@ public sealed class KmsRotationRequests
         }
 
         return new RotationOrders(_state.Kms.MetadataEpoch, storedEpoch, _state.Kms.Epochs.Keys.DefaultIfEmpty().Min(), server.NextKey, IsDue(server));
+
+        Proposal<Outcome> ProposeReached() => Write(Put(Current with { Reached = Math.Max(reached, Current.Reached) }));
     }
 
     /// <summary>Enrols a server's next identity if one is due, or confirms it if the caller already uses it.</summary>
@@ -154,7 +148,8 @@ public sealed class KmsRotationRequests
         {
             EnrolledKmsServer confirmed = server with { Key = next, NextKey = null };
             Change OrderNextEpoch() => Put(Current with { Wanted = _state.Kms.NewestEpoch + 1 });
-            return server.NextKey != next ? Proposal.Refuse(Outcome.Ok) : Write(Put(confirmed), OrderNextEpoch());
+            bool isAlreadyConfirmed = server.NextKey != next;
+            return isAlreadyConfirmed ? Proposal.Refuse(Outcome.Ok) : Write(Put(confirmed), OrderNextEpoch());
         }
     }
 
@@ -165,11 +160,13 @@ public sealed class KmsRotationRequests
     private bool IsDue(EnrolledKmsServer server) =>
         Current is { Days: > 0 } rotation && _passed.Look().Since(server.Rotated ?? rotation.Scheduled) >= TimeSpan.FromDays(rotation.Days);
 
+    // Stores a server's next identity, unless that key is already enrolled in another way.
     private Proposal<Outcome> EnrolNext(EnrolledKmsServer server, InstanceKey next) =>
         server.NextKey != next && _state.Kms.ServerWith(next) is not null
             ? Proposal.Refuse<Outcome>(Refusals.KmsServerThere)
             : Write(Put(server with { NextKey = next, Rotated = _passed.Look().Wall }));
 
+    // Proposes the changes, unless some HSM of the cluster is too old to read rotation records.
     private Proposal<Outcome> Write(params Change[] changes) =>
         CanWrite ? Proposal.Write(Outcome.Ok, changes) : Proposal.Refuse<Outcome>(Refusals.KmsRotationTooNew);
 

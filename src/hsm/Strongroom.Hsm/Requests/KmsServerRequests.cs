@@ -60,12 +60,9 @@ public sealed class KmsServerRequests
     public Outcome<IReadOnlyList<TokenEpochInfo>> ListEpochs(CallingInstance caller)
     {
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ListKmsServers);
-        return permitted.IsOk
-            ? _state
-                .Kms.Epochs.Values.OrderBy(epoch => epoch.Number)
-                .Select(epoch => new TokenEpochInfo(epoch.Number, epoch.Begun, _epochs.DueOf(epoch), _epochs.WaitsFor(epoch)))
-                .ToArray()
-            : permitted.Cause;
+        return permitted.IsOk ? _state.Kms.Epochs.Values.OrderBy(epoch => epoch.Number).Select(Describe).ToArray() : permitted.Cause;
+
+        TokenEpochInfo Describe(TokenEpoch epoch) => new(epoch.Number, epoch.Begun, _epochs.DueOf(epoch), _epochs.WaitsFor(epoch));
     }
 
     /// <inheritdoc cref="TokenEpochs.IsHolder"/>
@@ -115,16 +112,15 @@ public sealed class KmsServerRequests
     public async ValueTask<Outcome<ulong>> ChangeAsync(string name, InstanceKey? key, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
         Outcome done = Enrolments.IsName(name) ? await _committer.TryLookAsync(cancel) : Refusals.KmsServerName;
-        if (done.IsOk && _state.Kms.Servers.GetValueOrDefault(name)?.Key != key)
+        bool needsChange = done.IsOk && _state.Kms.Servers.GetValueOrDefault(name)?.Key != key;
+        if (needsChange)
         {
             string operation = key is { } given ? OperationTexts.EnrolKmsServer(name, given.ToArray()) : OperationTexts.WithdrawKmsServer(name);
             Outcome<Mandate> permitted = await _adminCredentials.ProveAsync(credentials, operation, cancel);
             done = permitted.IsOk ? await _committer.TryAsync(permitted.Value, Propose, cancel) : permitted.Cause;
-            await _journal.RecordAsync(
-                key is null ? AuditOperation.WithdrawKmsServer : AuditOperation.EnrolKmsServer,
-                $"{name}, by {_adminCredentials.NamesForAudit(credentials, done.IsOk)}",
-                done.Rv
-            );
+            AuditOperation logged = key is null ? AuditOperation.WithdrawKmsServer : AuditOperation.EnrolKmsServer;
+            string admins = _adminCredentials.NamesForAudit(credentials, done.IsOk);
+            await _journal.RecordAsync(logged, $"{name}, by {admins}", done.Rv);
             if (done.IsOk)
             {
                 await _epochs.FollowAsync(cancel);
@@ -165,6 +161,7 @@ public sealed class KmsServerRequests
         return done.IsOk ? (ReadOnlyMemory<byte>)RepairApproval.Make(keys, statement) : done.Cause;
     }
 
+    // Deletes a server's records. With replacesKey, it also orders a new epoch, and so a new metadata key.
     private Proposal<Outcome> ProposeRemoval(ISealedView view, string name, bool replacesKey)
     {
         view.Version(KmsRecords.PathOfRotation); // these two calls make the change depend on the records
@@ -201,7 +198,7 @@ public sealed class KmsServerRequests
 
         if (_state.Kms.ServerWith(server.Key)?.Name == server.Name)
         {
-            return Proposal.Refuse(Outcome.Ok);
+            return Proposal.Refuse(Outcome.Ok); // already enrolled, so nothing is written
         }
 
         if (_state.Kms.Servers.ContainsKey(server.Name) || _state.Kms.ServerWith(server.Key) is not null)

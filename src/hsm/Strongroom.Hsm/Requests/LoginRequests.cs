@@ -154,7 +154,7 @@ public sealed class LoginRequests
 
     public Outcome<Ticket> RenewTicket(CallingInstance caller) => _loginService.Renew(caller);
 
-    /// <summary>A Unix socket needs a login, because the HSM can't limit all resources that its peer uses in the kernel.</summary>
+    /// <summary>Requires a login for a Unix socket, because the HSM can't limit its peer's kernel resources.</summary>
     public Outcome MayUseLocalSocket(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.UseLocalSocket);
 
     /// <summary>Returns the refusal to show. "Not logged in" is replaced by the reason why the login ended.</summary>
@@ -216,10 +216,11 @@ public sealed class LoginRequests
     {
         ref var counter = ref result == Rv.Ok ? ref _loginsDone : ref _loginsRefused;
         Interlocked.Increment(ref counter);
-        Role role = type == LoginType.SecurityOfficer ? Role.Admin : Role.CryptoUser;
-        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = _users.SplitPin(pin, role);
-        role = split.IsOk ? _users.RoleOfLogin(role, split.Value.Name) : role;
-        string? user = type == LoginType.ContextSpecific || !split.IsOk ? null : _users.NameForAudit(split.Value.Name, role);
+        Role requestedRole = type == LoginType.SecurityOfficer ? Role.Admin : Role.CryptoUser;
+        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = _users.SplitPin(pin, requestedRole);
+        Role role = split.IsOk ? _users.RoleOfLogin(requestedRole, split.Value.Name) : requestedRole;
+        bool pinNamesUser = split.IsOk && type != LoginType.ContextSpecific;
+        string? user = pinNamesUser ? _users.NameForAudit(split.Value.Name, role) : null;
         _journal.Management(caller, Events.Login.Of(caller.Subject, result, user, role));
     }
 }

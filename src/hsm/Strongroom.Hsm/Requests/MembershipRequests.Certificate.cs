@@ -15,20 +15,18 @@ public sealed partial class MembershipRequests
     /// <summary>Stores a key pair as the cluster's next TLS key, unless there is one. Returns the stored key.</summary>
     public async ValueTask<Outcome<ReadOnlyMemory<byte>>> KeepNextKeyAsync(Mandate mandate, ReadOnlyMemory<byte> generated, CancellationToken cancel)
     {
-        Outcome done = await _committer.TryAsync(
-            mandate,
-            _ =>
-                _membership.NextKey is null
-                    ? Proposal.Write(Outcome.Ok, Change.Put(NextKeyRecord.Path, new NextKeyRecord(generated).Write()))
-                    : Proposal.Refuse(Outcome.Ok),
-            cancel
-        );
+        Outcome done = await _committer.TryAsync(mandate, Propose, cancel);
         if (!done.IsOk)
         {
             return done.Cause;
         }
 
         return NextKey is { } stored ? stored : (Outcome<ReadOnlyMemory<byte>>)Refusals.HsmsChanged;
+
+        Proposal<Outcome> Propose(ISealedView view) =>
+            _membership.NextKey is null
+                ? Proposal.Write(Outcome.Ok, Change.Put(NextKeyRecord.Path, new NextKeyRecord(generated).Write()))
+                : Proposal.Refuse(Outcome.Ok);
     }
 
     /// <summary>Replaces the certificate of all HSMs. It and the certificate of its CA are in PEM.</summary>

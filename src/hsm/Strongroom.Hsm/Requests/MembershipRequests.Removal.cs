@@ -34,26 +34,24 @@ public sealed partial class MembershipRequests
                 : Proposal.Write(Outcome.Ok, [MarkAsLeaving(hsm), .. ClearOwnLeavingMark(view)]);
     }
 
-    /// <summary>States that this HSM wants to destroy its keys. From now on no other HSM relies on it, unless this is refused.</summary>
+    /// <summary>Marks this HSM as leaving before it destroys its keys, so that no other HSM relies on it.</summary>
     /// <returns>The HSMs that stay and have all keys. One of them must answer before anything is destroyed.</returns>
     public async ValueTask<Outcome<IReadOnlyList<Member>>> LeaveAsync(CancellationToken cancel)
     {
         Member[] staying = [];
-        Outcome done = await DecideAsync(
-            NoPermissionNeeded,
-            view =>
-            {
-                if (JudgeLeaving(view, _options.Hsm) is { } refusal)
-                {
-                    return Proposal.Refuse<Outcome>(refusal);
-                }
-
-                staying = [.. Staying(_options.Hsm).Where(HasTokenKeys)];
-                return Proposal.Write(Outcome.Ok, MarkAsLeaving(_options.Hsm));
-            },
-            cancel
-        );
+        Outcome done = await DecideAsync(NoPermissionNeeded, Propose, cancel);
         return done.IsOk ? staying : done.Cause;
+
+        Proposal<Outcome> Propose(ISealedView view)
+        {
+            if (JudgeLeaving(view, _options.Hsm) is { } refusal)
+            {
+                return Proposal.Refuse<Outcome>(refusal);
+            }
+
+            staying = [.. Staying(_options.Hsm).Where(HasTokenKeys)];
+            return Proposal.Write(Outcome.Ok, MarkAsLeaving(_options.Hsm));
+        }
     }
 
     /// <summary>States that this HSM has destroyed nothing after <see cref="LeaveAsync"/>. Other HSMs can rely on it again.</summary>
@@ -125,7 +123,9 @@ public sealed partial class MembershipRequests
     private Cause? RefuseWithdrawal(ISealedView view, string hsm, bool isErased)
     {
         // An erased HSM has already lost the KMS's keys, so being their last holder is no reason to keep it.
-        if (JudgeLeaving(view, hsm) is { } refusal && (!isErased || refusal != Refusals.LastHolder))
+        Cause? refusal = JudgeLeaving(view, hsm);
+        bool isIrrelevant = isErased && refusal == Refusals.LastHolder;
+        if (refusal is not null && !isIrrelevant)
         {
             return refusal;
         }
@@ -173,15 +173,18 @@ public sealed partial class MembershipRequests
     // The other members that are not leaving. This HSM always counts, because it stays if it lets another one leave.
     private IEnumerable<Member> Staying(string without) => Others(without).Where(member => member.Hsm == _options.Hsm || !_membership.IsLeaving(member));
 
+    // Whether a member has the KMS's current domain key, or there is no such key.
     private bool HasTokenKeys(Member member) => _state.Kms.Epochs.IsEmpty || _state.Kms.HasKey(member.Hsm, _state.Kms.SealingEpoch);
 
-    // A member that also has a removal record counts as leaving. Released HSMs can already read both records.
+    // Writes a removal record but keeps the member's record. A member with both counts as leaving, and released HSMs
+    // can already read both.
     private Change MarkAsLeaving(string hsm)
     {
         var leaving = new WithdrawnRecord(WithdrawnRecord.PathOf(_membership.Members[hsm].IdentityKey), hsm, _options.Clock.GetUtcNow(), IsErased: false);
         return Change.Put(leaving.Path, leaving.Write());
     }
 
+    // Returns the change that deletes this HSM's mark as leaving, or no change if it has no such mark.
     private Change[] ClearOwnLeavingMark(ISealedView view)
     {
         if (!_membership.Members.TryGetValue(_options.Hsm, out Member? self))

@@ -42,9 +42,7 @@ public sealed partial class MembershipRequests
         remove => _membership.Changed -= value;
     }
 
-    /// <summary>
-    /// The cluster's HSMs, ordered by id. Empty for a store of the first release that its HSM has not opened with this version yet.
-    /// </summary>
+    /// <summary>The HSMs by id. Empty for a store of the first release, until this version has opened it.</summary>
     public IReadOnlyList<Member> Members => [.. _membership.Members.Values.OrderBy(member => member.Hsm, StringComparer.Ordinal)];
 
     /// <summary>
@@ -59,9 +57,9 @@ public sealed partial class MembershipRequests
     /// <summary>Writes the first member and the cluster's certificate, if there are none.</summary>
     public async ValueTask FoundAsync(Member first, ClusterCertificate certificate)
     {
-        ThrowIfUnconfirmed(await _committer.CommitAsync(_ => _membership.Certificate is null ? Found() : Proposal.Refuse(true)));
+        ThrowIfUnconfirmed(await _committer.CommitAsync(_ => _membership.Certificate is null ? WriteFirstRecords() : Proposal.Refuse(true)));
 
-        Proposal<bool> Found()
+        Proposal<bool> WriteFirstRecords()
         {
             Change[] member = _membership.Members.IsEmpty ? [Put(first), .. RaiseForm([first])] : [];
             return Proposal.Write(true, [Put(certificate), .. member]);
@@ -119,9 +117,9 @@ public sealed partial class MembershipRequests
 
         if (_membership.Members.TryGetValue(wanted.Hsm, out Member? existing))
         {
-            return existing.IdentityKey.Span.SequenceEqual(wanted.IdentityKey.Span) && existing.WrappingKey.Span.SequenceEqual(wanted.WrappingKey.Span)
-                ? null
-                : Refusals.HsmIdTaken;
+            bool hasSameKeys =
+                existing.IdentityKey.Span.SequenceEqual(wanted.IdentityKey.Span) && existing.WrappingKey.Span.SequenceEqual(wanted.WrappingKey.Span);
+            return hasSameKeys ? null : Refusals.HsmIdTaken;
         }
 
         if (_membership.Members.Values.Any(other => other.IdentityKey.Span.SequenceEqual(wanted.IdentityKey.Span)))
@@ -137,7 +135,8 @@ public sealed partial class MembershipRequests
         return wanted.RecordForm < _membership.WrittenForm ? Refusals.HsmTooOld : null;
     }
 
-    // Reads the newest state first. A refusal writes nothing, so the store would not notice that its data is outdated.
+    // Applies other HSMs' commits, then commits the change. Otherwise a refusal, which writes nothing, could rest on
+    // outdated data without the store noticing.
     private async ValueTask<Outcome> DecideAsync(Mandate mandate, Func<ISealedView, Proposal<Outcome>> change, CancellationToken cancel) =>
         (await _committer.TryLookAsync(cancel)).Cause ?? await _committer.TryAsync(mandate, change, cancel);
 
@@ -150,7 +149,8 @@ public sealed partial class MembershipRequests
         CancellationToken cancel
     )
     {
-        if (!allowsAutoJoin || credentials.Count > 0 || !_state.Settings.AutoJoin)
+        bool usesAutoJoin = allowsAutoJoin && credentials.Count == 0 && _state.Settings.AutoJoin;
+        if (!usesAutoJoin)
         {
             return await _credentials.ProveAsync(credentials, statement, cancel, isFinal);
         }
@@ -170,8 +170,8 @@ public sealed partial class MembershipRequests
 
     private IEnumerable<Member> Others(string hsm) => _membership.Members.Values.Where(member => member.Hsm != hsm);
 
-    // When all members can read a newer record format, the next commit states that it will be written from then on. HSMs with older
-    // programs are then refused.
+    // Returns the change that switches the cluster to a newer record format, if all these members can read one. HSMs
+    // with older programs are refused afterwards.
     private Change[] RaiseForm(IEnumerable<Member> members) => FormRecord.Raise(members, _membership.WrittenForm);
 
     private static Change Put(Member member) => Change.Put(MemberRecord.PathOf(member.Hsm), MemberRecord.Write(member));

@@ -40,7 +40,6 @@ public sealed class MtlsRequests
 
     public bool HasAnchors => !_state.Anchors.IsEmpty;
 
-    /// <summary>Whether clients need a certificate.</summary>
     public bool IsEnforced => _state.IsMtlsEnforced;
 
     /// <summary>Returns whether clients need a certificate. For logged-in users.</summary>
@@ -81,14 +80,14 @@ public sealed class MtlsRequests
         AuditSubject who = caller.Subject;
 
         // References are used again, so the operation also names the certificates.
-        string named = _state.Anchors.TryGetValue(reference, out ClientTrustAnchor? anchor)
+        string fingerprintText = _state.Anchors.TryGetValue(reference, out ClientTrustAnchor? anchor)
             ? $" with the SHA-256 {SignerKey.Fingerprint(Encoding.UTF8.GetBytes(anchor.Certificates))}"
             : "";
         Outcome done = await _gate.RunAsync(
             caller,
             Permission.ChangeTrustAnchors,
             mandate => _mtls.DeregisterAsync(mandate, reference, cancel),
-            operationText: $"remove the trust anchor {reference}{named}"
+            operationText: $"remove the trust anchor {reference}{fingerprintText}"
         );
         _journal.Management(caller, Events.DeregisterTrustAnchor.Of(who, done.Rv, done.IsOk ? $"anchor {reference}" : null));
         return done;
@@ -128,7 +127,7 @@ public sealed class MtlsRequests
             return await _gate.RunAsync(
                 caller,
                 Permission.SetMtlsEnforcement,
-                mandate => _mtls.EnforceAsync(mandate, isEnforced, callerAnchor!, cancel),
+                mandate => _mtls.EnforceAsync(mandate, isEnforced, callerAnchor, cancel),
                 operationText: isEnforced ? "refuse clients without a certificate" : "accept clients without a certificate"
             );
         }

@@ -51,14 +51,15 @@ public sealed class NewAdminRequests
             return normalName.Cause;
         }
 
-        if ((UserNames.CheckPassword(password.Span, _users.MinPasswordLength).Cause ?? RefuseName(normalName.Value)) is { } refusal)
+        Cause? refusal = UserNames.CheckPassword(password.Span, _users.MinPasswordLength).Cause ?? RefuseName(normalName.Value);
+        if (refusal is not null)
         {
             return refusal;
         }
 
         if (!SignerKey.Verify(key, OperationTexts.DigestOfNewAdmin(_options.Cluster, normalName.Value), signature.Span))
         {
-            return SignerKey.IsOne(key) ? Refusals.ChallengeWrong : Refusals.TokenKeyWrong; // IsOne: a valid key
+            return SignerKey.IsOne(key) ? Refusals.ChallengeWrong : Refusals.TokenKeyWrong;
         }
 
         return NewAdmin.Seal(_keys, normalName.Value, password.Span, key.Span, _options.Clock.GetUtcNow());
@@ -94,16 +95,17 @@ public sealed class NewAdminRequests
         return done;
     }
 
+    // An existing admin without a registered key can be renewed. Any other name must be allowed for a new admin.
     private Cause? RefuseName(string name) => _users.Find(Role.Admin, name) is { TokenKey.IsEmpty: true } ? null : _accounts.RefuseNew(name, Role.Admin);
 
     private async ValueTask<Outcome> StoreAsync(CallingInstance caller, string name, ReadOnlyMemory<byte> encrypted, ulong generation, CancellationToken cancel)
     {
         UserRecord? existing = _users.Find(Role.Admin, name);
         bool isNewOrCaller = existing is null || existing.Name == caller.Subject.User;
-        Cause? taken = isNewOrCaller ? RefuseName(name) : Refusals.UserExists;
-        if (taken is not null)
+        Cause? nameRefusal = isNewOrCaller ? RefuseName(name) : Refusals.UserExists;
+        if (nameRefusal is not null)
         {
-            return taken;
+            return nameRefusal;
         }
 
         Outcome<NewAdmin> opened = NewAdmin.Open(_keys, name, encrypted, _options.Clock.GetUtcNow());
@@ -112,10 +114,10 @@ public sealed class NewAdminRequests
             return opened.Cause;
         }
 
-        using NewAdmin chosen = opened.Value;
+        using NewAdmin secrets = opened.Value;
         UserId id = existing?.Id ?? Accounts.DrawId();
-        byte[] hash = await _accounts.HashAsync(chosen.Password, cancel);
-        var admin = new UserRecord(id, name, Role.Admin, hash, generation) { TokenKey = chosen.Key, Approves = true };
+        byte[] hash = await _accounts.HashAsync(secrets.Password, cancel);
+        var admin = new UserRecord(id, name, Role.Admin, hash, generation) { TokenKey = secrets.Key, Approves = true };
         if (Approvers.WithSharedKeys(_users.All.Append(admin)).Contains(admin))
         {
             return Refusals.ApprovalKeyInUse;
@@ -124,9 +126,10 @@ public sealed class NewAdminRequests
         string verb = existing is null ? "create" : "renew";
         string operationText =
             $"{verb} the admin {name}, whose password and approval key have the fingerprint {OperationTexts.FingerprintOfNewAdmin(encrypted.Span)}";
-        return (
-            await _gate.RunAsync(caller, Permission.CreateUsers, mandate => _committer.TryAsync(mandate, Propose, cancel), operationText: operationText)
-        ).WithoutValue();
+        var stored = await _gate.RunAsync(caller, Permission.CreateUsers, Commit, operationText: operationText);
+        return stored.WithoutValue();
+
+        ValueTask<Outcome<UserRecord>> Commit(Mandate mandate) => _committer.TryAsync(mandate, Propose, cancel);
 
         Proposal<Outcome<UserRecord>> Propose(ISealedView view)
         {

@@ -75,9 +75,7 @@ public sealed class QuorumRequests
             or ApprovedOperation.DeleteUser
             or ApprovedOperation.ChangePassword
             or ApprovedOperation.DeleteKeyOwner
-            or ApprovedOperation.ReplacePassword => NormalizeUserOperation(operation) is { } normal
-                ? _gate.Generate(caller, QuorumService.User, key: null, normal)
-                : Refusals.UserNameInvalid,
+            or ApprovedOperation.ReplacePassword => GenerateUserToken(),
             ApprovedOperation.EnrolKmsServer
             or ApprovedOperation.WithdrawKmsServer
             or ApprovedOperation.RotateKmsKey
@@ -86,14 +84,20 @@ public sealed class QuorumRequests
             or ApprovedOperation.RotateClusterKey
             or ApprovedOperation.EndLogins
             or ApprovedOperation.ScheduleClusterRotation
-            or ApprovedOperation.WithdrawKeyPartner => Enrolments.IsName(operation.Target)
-                ? _gate.Generate(caller, QuorumService.Cluster, key: null, operation with { Role = Role.None })
-                : Refusals.KmsServerName,
+            or ApprovedOperation.WithdrawKeyPartner => GenerateClusterToken(),
             _ => Refusals.QuorumServiceWrong,
         };
         string detail = done.IsOk ? $"{operation.Operation} {operation.SignedTarget}" : operation.Operation.ToString();
         _journal.Management(caller, Events.GetToken.Of(who, done.Rv, ObjectHandle.None, detail));
         return done;
+
+        Outcome<ReadOnlyMemory<byte>> GenerateUserToken() =>
+            NormalizeUserOperation(operation) is { } normalized ? _gate.Generate(caller, QuorumService.User, key: null, normalized) : Refusals.UserNameInvalid;
+
+        Outcome<ReadOnlyMemory<byte>> GenerateClusterToken() =>
+            Enrolments.IsName(operation.Target)
+                ? _gate.Generate(caller, QuorumService.Cluster, key: null, operation with { Role = Role.None })
+                : Refusals.KmsServerName;
     }
 
     /// <summary>Submits the approvers' signatures over a token. Once there are enough, this login may do the operation once.</summary>
@@ -119,7 +123,6 @@ public sealed class QuorumRequests
         return done.WithoutValue();
     }
 
-    /// <summary>Returns all valid tokens of this HSM.</summary>
     public Outcome<IReadOnlyList<QuorumTokenInfo>> ListTokens(CallingInstance caller)
     {
         if (Permissions.Check(_logins.Current(caller), Permission.ListTokens) is { IsOk: false } refusal)
@@ -127,48 +130,31 @@ public sealed class QuorumRequests
             return refusal.Cause;
         }
 
-        return _tokens
-            .List()
-            .Select(entry => new QuorumTokenInfo(
-                entry.Token.Login.Name,
-                entry.Token.Login.Role,
-                entry.Token.Service,
-                entry.Token.Key,
-                RequiredFor(entry.Token),
-                entry.Signers,
-                entry.Left
-            ))
-            .ToArray();
+        return _tokens.List().Select(entry => Describe(entry.Token, entry.Signers, entry.Left)).ToArray();
+
+        QuorumTokenInfo Describe(QuorumToken token, int signers, TimeSpan left) =>
+            new(token.Login.Name, token.Login.Role, token.Service, token.Key, RequiredFor(token), signers, left);
     }
 
     /// <summary>Deletes tokens. For admins.</summary>
     /// <param name="all">True: the tokens of all users. False: only the admin's own.</param>
-    public Outcome DeleteTokens(CallingInstance caller, bool all)
-    {
-        AuditSubject who = caller.Subject;
-        Login? login = _logins.Current(caller);
-        Outcome permitted = Permissions.Check(login, Permission.DeleteTokens);
-        if (permitted.IsOk)
-        {
-            _tokens.Delete(all ? null : login!.User);
-        }
-
-        _journal.Management(caller, Events.DeleteToken.Of(who, permitted.Rv, all ? "all" : "own"));
-        return permitted;
-    }
+    public Outcome DeleteTokens(CallingInstance caller, bool all) => DeleteAndLog(caller, all ? "all" : "own", admin => _tokens.Delete(all ? null : admin));
 
     /// <summary>Deletes one of the admin's own tokens, if it exists.</summary>
-    public Outcome DeleteToken(CallingInstance caller, ReadOnlyMemory<byte> approvalData)
+    public Outcome DeleteToken(CallingInstance caller, ReadOnlyMemory<byte> approvalData) =>
+        DeleteAndLog(caller, "one", admin => _tokens.Delete(admin, Sha256Name.Of(approvalData.Span)));
+
+    private Outcome DeleteAndLog(CallingInstance caller, string detail, Action<UserId> deleteTokens)
     {
         AuditSubject who = caller.Subject;
         Login? login = _logins.Current(caller);
         Outcome permitted = Permissions.Check(login, Permission.DeleteTokens);
         if (permitted.IsOk)
         {
-            _tokens.Delete(login!.User, Sha256Name.Of(approvalData.Span));
+            deleteTokens(login!.User);
         }
 
-        _journal.Management(caller, Events.DeleteToken.Of(who, permitted.Rv, "one"));
+        _journal.Management(caller, Events.DeleteToken.Of(who, permitted.Rv, detail));
         return permitted;
     }
 
@@ -249,8 +235,8 @@ public sealed class QuorumRequests
             }
 
             byte[] signedHash = SignerKey.ValueOf(challenge.Span);
-            string user = UserRecord.PathOf(login!.Role, login.Name);
-            bool isChallengeValid = caller.Challenges.Take(ChallengePurpose.QuorumKey, user, challenge.Span, _options.BootClock.Now);
+            string userPath = UserRecord.PathOf(login!.Role, login.Name);
+            bool isChallengeValid = caller.Challenges.Take(ChallengePurpose.QuorumKey, userPath, challenge.Span, _options.BootClock.Now);
             if (!isChallengeValid || !SignerKey.Verify(key, signedHash, signature.Span))
             {
                 return Refusals.ChallengeWrong;
@@ -272,7 +258,8 @@ public sealed class QuorumRequests
         }
     }
 
-    // The target is a user's name, for two operations followed by the new owner or the overlap. Null: it is not valid.
+    // Normalizes the user's name in the target; null if the target is invalid. After the name, DeleteKeyOwner has the
+    // new owner, and ReplacePassword has the overlap in seconds.
     private static NamedOperation? NormalizeUserOperation(NamedOperation operation)
     {
         string[] words = operation.Target.Split(' ');
@@ -294,7 +281,7 @@ public sealed class QuorumRequests
     private static string DescribeValue(QuorumService service, int value) =>
         service == QuorumService.OfAdmins ? $"User {value}, Quorum {value}, Cluster {value}" : $"{service} {value}";
 
-    // Returns 0 if the token's key was destroyed.
+    // Returns how many approvals a token needs, or 0 if its key was destroyed.
     private int RequiredFor(QuorumToken token)
     {
         HsmObject? key = _state.Objects.Find(token.Key);

@@ -49,8 +49,8 @@ public sealed class ReplicaRequests
         _committer = committer;
         _gate = gate;
         _journal = journal;
-        _names = new(state.Users, keys);
-        _history = new(state.Objects, () => state.Settings);
+        _names = new RecordNames(state.Users, keys);
+        _history = new KeyHistory(state.Objects, () => state.Settings);
     }
 
     /// <summary>Exports a user with the password. For admins.</summary>
@@ -66,9 +66,9 @@ public sealed class ReplicaRequests
     public async ValueTask<Outcome<ObjectHandle>> ReceiveAsync(CallingInstance caller, Replica sent, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome<Import> read = _gate.CheckRole(caller, Permission.Replicate).Cause ?? Read(sent);
-        Outcome<ObjectHandle> done = read.IsOk ? await PutAsync(caller, sent.Path, read.Value, cancel) : read.Cause;
-        UserRecord? user = done.IsOk ? read.Value.User : null;
+        Outcome<Import> import = _gate.CheckRole(caller, Permission.Replicate).Cause ?? Read(sent);
+        Outcome<ObjectHandle> done = import.IsOk ? await PutAsync(caller, sent.Path, import.Value, cancel) : import.Cause;
+        UserRecord? user = done.IsOk ? import.Value.User : null;
         ObjectHandle key = done.IsOk ? done.Value : ObjectHandle.None;
         string? path = done.IsOk ? sent.Path : null;
         _events.Created(caller, Events.ReceiveReplica.Of(who, done.Rv, key, user?.Name, user?.Role ?? Role.None, path), key);
@@ -78,13 +78,14 @@ public sealed class ReplicaRequests
     private async ValueTask<Outcome<Replica>> SendAsync(CallingInstance caller, ObjectHandle handle, Func<Outcome<Export>> export, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome<Export> read = _gate.CheckRole(caller, Permission.Replicate).Cause ?? export();
-        Outcome<Replica> done = read.IsOk ? await ReleaseAsync(caller, read.Value, cancel) : read.Cause;
+        Outcome<Export> exported = _gate.CheckRole(caller, Permission.Replicate).Cause ?? export();
+        Outcome<Replica> done = exported.IsOk ? await ReleaseAsync(caller, exported.Value, cancel) : exported.Cause;
         _journal.Management(caller, Events.SendReplica.Of(who, done.Rv, handle, done.IsOk ? done.Value.Path : null));
         return done;
     }
 
-    // The approval request stays open, because the admin exports again when the destination's admins have approved.
+    // Encrypts an export if admins have approved it. Their approval is not used up, because the admin exports again
+    // when the destination's admins have approved.
     private async ValueTask<Outcome<Replica>> ReleaseAsync(CallingInstance caller, Export export, CancellationToken cancel)
     {
         Outcome<Mandate> permitted = await _gate.AdmitOrRequestAsync(caller, Permission.Replicate, $"send {export.Name} to a clone", isFinal: false, cancel);
@@ -97,6 +98,7 @@ public sealed class ReplicaRequests
         return new Replica(export.Path, Seal(export.Path, export.Record));
     }
 
+    // Returns a user's record without its failed logins and login delay.
     private Outcome<Export> ExportUser(Role role, string name) =>
         _state.Users.Find(role, name) is { } user
             ? new Export(_names.Of(user), user.Path, (user with { Failures = 0, Attempts = [], NotBefore = null }).Write())
@@ -120,6 +122,7 @@ public sealed class ReplicaRequests
         return new Export(_names.Of(item, components.Span), path, ObjectRecord.Write(item with { Sealed = Seal(KeyIn(path), components.Span) }));
     }
 
+    // Decrypts a replica of a user or an object, and re-encrypts a key's secret components for this cluster.
     private Outcome<Import> Read(Replica sent)
     {
         using SecretBuffer? content = Open(sent.Path, sent.Content.Span);
@@ -149,6 +152,7 @@ public sealed class ReplicaRequests
 
     private Cause? Refuse(UserRecord user) => _state.Users.Find(user.Id) is null ? _accounts.RefuseNew(user.Name, user.Role) : Refusals.UserExists;
 
+    // Refuses an object that exists already, whose owner or sharers are missing, or that can't be trusted here.
     private Cause? Refuse(HsmObject item)
     {
         if (_state.Objects.TryGet(item.Handle, out _))
@@ -175,31 +179,29 @@ public sealed class ReplicaRequests
             return permitted.Cause;
         }
 
-        Outcome<ObjectHandle> done = await _committer.TryAsync(
-            permitted.Value,
-            view =>
-            {
-                view.Version(path); // Makes the commit depend on this record.
-                view.DependOnAll(ObjectRecord.Prefix); // a trusted public key needs its private half
-                if (import.Refuse() is { } refusal)
-                {
-                    return Proposal.Refuse<Outcome<ObjectHandle>>(refusal);
-                }
-
-                if (import.User is null)
-                {
-                    return Proposal.Write<Outcome<ObjectHandle>>(import.Handle, Change.Put(path, import.Record));
-                }
-
-                Proposal<Outcome<UserRecord>> user = _accounts.ProposeNew(view, import.User);
-                return user.Value.IsOk
-                    ? Proposal.Write<Outcome<ObjectHandle>>(ObjectHandle.None, [.. user.Changes])
-                    : Proposal.Refuse<Outcome<ObjectHandle>>(user.Value.Cause);
-            },
-            cancel
-        );
+        Outcome<ObjectHandle> done = await _committer.TryAsync(permitted.Value, view => ProposeImport(view, path, import), cancel);
         permitted.Value.End(done.Cause);
         return done;
+    }
+
+    private Proposal<Outcome<ObjectHandle>> ProposeImport(ISealedView view, string path, Import import)
+    {
+        view.Version(path); // Makes the commit depend on this record.
+        view.DependOnAll(ObjectRecord.Prefix); // a trusted public key needs its private half
+        if (import.Refuse() is { } refusal)
+        {
+            return Proposal.Refuse<Outcome<ObjectHandle>>(refusal);
+        }
+
+        if (import.User is null)
+        {
+            return Proposal.Write<Outcome<ObjectHandle>>(import.Handle, Change.Put(path, import.Record));
+        }
+
+        Proposal<Outcome<UserRecord>> user = _accounts.ProposeNew(view, import.User);
+        return user.Value.IsOk
+            ? Proposal.Write<Outcome<ObjectHandle>>(ObjectHandle.None, [.. user.Changes])
+            : Proposal.Refuse<Outcome<ObjectHandle>>(user.Value.Cause);
     }
 
     private static string KeyIn(string path) => $"key of {path}";

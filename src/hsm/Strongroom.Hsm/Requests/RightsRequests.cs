@@ -29,7 +29,7 @@ public sealed class RightsRequests
             return refusal.Cause;
         }
 
-        if (!_state.Settings.ApproveRights || operation is "")
+        if (!_state.Settings.ApproveRights || operation is "") // nothing to approve, so only report the setting
         {
             return _state.Settings.ApproveRights;
         }

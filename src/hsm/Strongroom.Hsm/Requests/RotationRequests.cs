@@ -50,13 +50,13 @@ public sealed class RotationRequests
 
     public RotationStatus Status =>
         new(
-            _keys.CurrentEpoch,
-            _store.Resealer.Left,
-            _keys.Count - 1,
+            Epoch: _keys.CurrentEpoch,
+            RecordsLeft: _store.Resealer.Left,
+            OldKeys: _keys.Count - 1,
             _oldKeys.KeptUntil,
-            _newKeys.IsSupported ? [.. _oldKeys.Lacking(_keys.CurrentEpoch)] : [],
-            !_state.Kms.Servers.IsEmpty && _state.Kms.SealingEpoch < _state.Membership.Rotation?.MinTokenEpoch,
-            _state.Membership.Rotation is { Days: > 0 } rotation ? rotation.Begun.AddDays(rotation.Days) : null
+            Lacking: _newKeys.IsSupported ? [.. _oldKeys.Lacking(_keys.CurrentEpoch)] : [],
+            WaitsForTokenEpoch: !_state.Kms.Servers.IsEmpty && _state.Kms.SealingEpoch < _state.Membership.Rotation?.MinTokenEpoch,
+            Next: _state.Membership.Rotation is { Days: > 0 } rotation ? rotation.Begun.AddDays(rotation.Days) : null
         );
 
     /// <summary>Begins a new epoch. For admins, with the approvals that changes of the cluster need.</summary>
@@ -65,7 +65,8 @@ public sealed class RotationRequests
     public async ValueTask<Outcome<ulong>> RotateAsync(CallingInstance caller, CancellationToken cancel, bool endsLogins = false)
     {
         AuditSubject who = caller.Subject;
-        var operation = new NamedOperation(endsLogins ? ApprovedOperation.EndLogins : ApprovedOperation.RotateClusterKey, _keys.Cluster.Value, Role.None);
+        ApprovedOperation kind = endsLogins ? ApprovedOperation.EndLogins : ApprovedOperation.RotateClusterKey;
+        var operation = new NamedOperation(kind, _keys.Cluster.Value, Role.None);
         Outcome<ulong> done = await _gate.RunAsync(
             caller,
             Permission.RotateClusterKey,
@@ -83,32 +84,31 @@ public sealed class RotationRequests
     /// </summary>
     public async ValueTask<Outcome> ReplaceWrappingKeyAsync(string hsm, ReadOnlyMemory<byte> key, CancellationToken cancel)
     {
-        Outcome done = await _store.Committer.TryAsync(
-            view =>
-            {
-                view.Version(MemberRecord.PathOf(hsm)); // Makes the commit depend on this record.
-                Member? changed = _state.Membership.Members.GetValueOrDefault(hsm)?.WithWrappingKey(key);
-                if (changed is null)
-                {
-                    return Proposal.Refuse<Outcome>(Refusals.HsmUnknown);
-                }
-
-                if (!_newKeys.IsSupported)
-                {
-                    return Proposal.Refuse<Outcome>(Refusals.RotationTooNew);
-                }
-
-                Change member = Change.Put(MemberRecord.PathOf(hsm), MemberRecord.Write(changed));
-                return Proposal.Write(Outcome.Ok, [member, .. _newKeys.Begin(view, isOrdered: true, changed)]);
-            },
-            cancel
-        );
+        Outcome done = await _store.Committer.TryAsync(view => ProposeWrappingKey(view, hsm, key), cancel);
         if (done.IsOk)
         {
             await _journal.RecordAsync(AuditOperation.AdvanceEpoch, $"epoch {_keys.CurrentEpoch}, after a change of the root of trust");
         }
 
         return done;
+    }
+
+    private Proposal<Outcome> ProposeWrappingKey(ISealedView view, string hsm, ReadOnlyMemory<byte> key)
+    {
+        view.Version(MemberRecord.PathOf(hsm)); // Makes the commit depend on this record.
+        Member? changed = _state.Membership.Members.GetValueOrDefault(hsm)?.WithWrappingKey(key);
+        if (changed is null)
+        {
+            return Proposal.Refuse<Outcome>(Refusals.HsmUnknown);
+        }
+
+        if (!_newKeys.IsSupported)
+        {
+            return Proposal.Refuse<Outcome>(Refusals.RotationTooNew);
+        }
+
+        Change member = Change.Put(MemberRecord.PathOf(hsm), MemberRecord.Write(changed));
+        return Proposal.Write(Outcome.Ok, [member, .. _newKeys.Begin(view, isOrdered: true, changed)]);
     }
 
     /// <summary>Lets the HSMs rotate the key at an interval. For admins, with the approvals that changes of the cluster need.</summary>

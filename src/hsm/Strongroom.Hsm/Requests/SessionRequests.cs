@@ -36,8 +36,8 @@ public sealed class SessionRequests
         string serial = id.Length > 16 ? id[..16] : id;
         int minNameAndColon = _state.Users.TakesShortPins ? 0 : 2;
         return new TokenInfo(
-            _state.TokenLabel ?? "hsm1",
-            "Strongroom",
+            Label: _state.TokenLabel ?? "hsm1",
+            Model: "Strongroom",
             serial,
             (ulong)flags,
             SessionLimits.SessionsPerInstance,
@@ -81,6 +81,6 @@ public sealed class SessionRequests
         return open.IsOk ? _sessions.StateOf(caller, session) : open.Cause;
     }
 
-    /// <summary>Returns the kept replies of a session, or without one those of the instance. Null if the session can't be opened.</summary>
+    /// <summary>Returns a session's kept replies (null: the instance's), or null if it can't be opened.</summary>
     public KeptReplies? RepliesOf(CallingInstance caller, SessionId? session) => _sessions.RepliesOf(caller, session);
 }

@@ -46,7 +46,7 @@ public sealed class SharedRecordRequests
     /// <summary>Returns the content of a record; empty if there is none.</summary>
     public ReadOnlyMemory<byte> Find(string name) => _state.Shared.ByName.GetValueOrDefault(name)?.Content ?? default;
 
-    /// <summary>Admins have just accepted a restored backup. That also approves the repository and the log settings with which the restore ends.</summary>
+    /// <summary>Records that admins accepted a restored backup, which approves its repository and log settings.</summary>
     public void NoteAcceptedBackup() => _guard.NoteAcceptedBackup();
 
     /// <summary>Writes or deletes a record if the records still have this version.</summary>
@@ -80,7 +80,7 @@ public sealed class SharedRecordRequests
     {
         unapproved = null;
 
-        // After an earlier change of this record in the same commit, this change is evaluated again.
+        // Reading the version makes this change run again if the same commit already changes the record.
         string path = SharedRecord.Prefix + record.Name;
         bool exists = view.Version(path) is not null;
         SharedRecordSet current = _guard.Shown;

@@ -22,6 +22,7 @@ public sealed class UserReports
         _time = time;
     }
 
+    /// <summary>Returns a crypto-user's last login, and one page of the keys that it owns or shares. For admins.</summary>
     /// <param name="after">None, or the last handle of the previous page.</param>
     /// <param name="newOwner">A crypto-user who would get the user's objects; or empty.</param>
     public Outcome<UserDetails> Describe(CallingInstance caller, string name, ObjectHandle after, string newOwner = "")
@@ -43,7 +44,8 @@ public sealed class UserReports
         }
 
         // These are the indexes in which the user's own searches find secret and private keys.
-        List<ObjectHandle> handles = [.. NextKeysOf(new(Viewer.Kind.Owner, user.Id), after), .. NextKeysOf(new(Viewer.Kind.Shared, user.Id), after)];
+        List<ObjectHandle> handles = NextKeysOf(new Viewer(Viewer.Kind.Owner, user.Id), after);
+        handles.AddRange(NextKeysOf(new Viewer(Viewer.Kind.Shared, user.Id), after));
         handles.Sort();
         var keys = new List<UserKey>();
         int examined = 0;
@@ -75,8 +77,8 @@ public sealed class UserReports
 
     private UserRecord? FindCryptoUser(string name) => _state.Users.FindTyped(Role.CryptoUser, name);
 
-    // Returns the user's objects whose label or id the heir already sees on another object. A search can't tell two own
-    // objects apart, and prefers them to shared ones. So the heir's programs could get the wrong one.
+    // Returns the user's objects whose label or id also occurs on an object of the heir, or one shared with the heir.
+    // After the handover, the heir's programs could find the wrong one, because a search prefers own objects.
     private UserKey[] FindNamesakes(UserRecord user, UserRecord heir)
     {
         var shared = _state
@@ -89,7 +91,7 @@ public sealed class UserReports
 
     private IEnumerable<HsmObject> ObjectsOf(UserRecord user) => _state.Objects.HandlesOf(user.Id).Select(_state.Objects.Find).OfType<HsmObject>();
 
-    // Collects more keys than fit on a page if it can, so that the caller sees whether another page follows.
+    // Returns a viewer's next keys: more than fit on a page if possible, so that the caller sees that more follow.
     private List<ObjectHandle> NextKeysOf(Viewer viewer, ObjectHandle after)
     {
         var found = new List<ObjectHandle>();
@@ -105,7 +107,7 @@ public sealed class UserReports
         return found;
     }
 
-    // A key's record may still have the id of a deleted user.
+    // Summarizes a key. Its record may name deleted users: such an owner is shown as "", and such shares don't count.
     private UserKey ToUserKey(HsmObject key)
     {
         ReadOnlySpan<byte> label = key.Attributes.Get(AttributeType.Label);

@@ -79,20 +79,21 @@ public sealed class UserRequests
     {
         AuditSubject who = caller.Subject;
         string? auditName = _users.NameForAudit(name, Role.CryptoUser);
-        string? heir = _users.NameForAudit(newOwner, Role.CryptoUser);
+        string? newOwnerName = _users.NameForAudit(newOwner, Role.CryptoUser);
         Outcome<int> done = await _gate.RunAsync(
             caller,
             Permission.DeleteUsers,
             mandate => _handover.DeleteUserAsync(mandate, name, newOwner, cancel),
             NamedOperation.OnKeyOwner(name, newOwner)
         );
-        if (done.Rv is not (Rv.FunctionRejected or Rv.UserNotLoggedIn))
+        bool wasUnauthorized = done.Rv is Rv.FunctionRejected or Rv.UserNotLoggedIn;
+        if (!wasUnauthorized)
         {
             // Even after a failure, some objects may have the new owner.
-            _journal.Management(caller, Events.GiveKey.Of(who, done.Rv, ObjectHandle.None, heir, Role.CryptoUser));
+            _journal.Management(caller, Events.GiveKey.Of(who, done.Rv, ObjectHandle.None, newOwnerName, Role.CryptoUser));
         }
 
-        var detail = done.IsOk ? string.Create(CultureInfo.InvariantCulture, $"{done.Value} objects to {heir}") : null;
+        var detail = done.IsOk ? string.Create(CultureInfo.InvariantCulture, $"{done.Value} objects to {newOwnerName}") : null;
         LogUser(caller, who, Events.DeleteUser, auditName, Role.CryptoUser, done.WithoutValue(), detail);
         return done;
     }
@@ -116,9 +117,10 @@ public sealed class UserRequests
         bool wasLocked = IsLocked(auditName, role);
         Login? login = _logins.Current(caller);
         bool isOwn = login?.Role == role && string.Equals(login.Name, name, StringComparison.OrdinalIgnoreCase);
+        bool isSelfService = isOwn && role != Role.Admin; // an admin's own password is subject to the quorum
         Outcome<UserRecord> done = await _gate.RunAsync(
             caller,
-            isOwn && role != Role.Admin ? Permission.ChangeOwnPassword : Permission.ChangePasswords,
+            isSelfService ? Permission.ChangeOwnPassword : Permission.ChangePasswords,
             mandate => _accounts.ChangePasswordAsync(mandate, name, role, password, withdrawn, keeps: null, cancel),
             NamedOperation.OnPassword(name, role, withdrawn)
         );
@@ -137,12 +139,8 @@ public sealed class UserRequests
         AuditSubject who = caller.Subject;
         string? auditName = _users.NameForAudit(name, Role.CryptoUser);
         bool wasLocked = IsLocked(auditName, Role.CryptoUser);
-        Outcome<UserRecord> done = await _gate.RunAsync<UserRecord>(
-            caller,
-            Permission.ChangePasswords,
-            Replace,
-            NamedOperation.OnOverlap(name, overlapSeconds)
-        );
+        NamedOperation operation = NamedOperation.OnOverlap(name, overlapSeconds);
+        Outcome<UserRecord> done = await _gate.RunAsync<UserRecord>(caller, Permission.ChangePasswords, Replace, operation);
         return LogPasswordChange(caller, who, auditName, Role.CryptoUser, wasLocked, done.WithoutValue(), $"with an overlap of {overlapSeconds} s");
 
         ValueTask<Outcome<UserRecord>> Replace(Mandate mandate)

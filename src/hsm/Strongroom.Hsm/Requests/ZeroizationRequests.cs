@@ -45,19 +45,19 @@ public sealed class ZeroizationRequests
 
     /// <summary>Makes the final decision. If the result is OK, its event is durable in the audit log, and the keys must be destroyed.</summary>
     /// <param name="mandate">The permission from <see cref="RunAsync"/>.</param>
-    /// <param name="left">The result of the check that another HSM has the keys. If it is OK, no other HSM relies on this one any more.</param>
-    public async ValueTask<Outcome> ConfirmAsync(CallingInstance caller, Mandate mandate, Outcome left)
+    /// <param name="leaveResult">The result of the check that another HSM has the keys. If it is OK, no other HSM relies on this one any more.</param>
+    public async ValueTask<Outcome> ConfirmAsync(CallingInstance caller, Mandate mandate, Outcome leaveResult)
     {
-        if (!left.IsOk)
+        if (!leaveResult.IsOk)
         {
-            bool isLast = left.Cause == Refusals.LastHsm || left.Cause == Refusals.LastHolder || left.Cause == Refusals.NoHsmAnswers;
-            return isLast ? Refusals.LastHsmNotZeroized : left;
+            bool isLast = leaveResult.Cause == Refusals.LastHsm || leaveResult.Cause == Refusals.LastHolder || leaveResult.Cause == Refusals.NoHsmAnswers;
+            return isLast ? Refusals.LastHsmNotZeroized : leaveResult;
         }
 
         // The admin or an approver may have been deleted while the other HSMs were asked. So one transaction checks everything again.
         AuditSubject who = caller.Subject;
-        Outcome done = await _committer.TryLookAsync(CancellationToken.None);
-        done = done.IsOk ? await _committer.TryAsync(mandate, RefuseIfLast, CancellationToken.None) : done;
+        Outcome done = (await _committer.TryLookAsync(CancellationToken.None)).Cause
+            ?? await _committer.TryAsync(mandate, RefuseIfLast, CancellationToken.None);
         if (!done.IsOk)
         {
             _ = await _membership.StayAsync(CancellationToken.None);
@@ -69,7 +69,7 @@ public sealed class ZeroizationRequests
         return done;
     }
 
-    // This is only a check. Proposal.Refuse writes nothing, so it also returns the success.
+    // Refuses if no other HSM would keep the keys. Success also uses Proposal.Refuse, because nothing is written.
     private Proposal<Outcome> RefuseIfLast(ISealedView view) =>
         _membership.JudgeLeaving(view, _options.Hsm) is null ? Proposal.Refuse(Outcome.Ok) : Proposal.Refuse<Outcome>(Refusals.LastHsmNotZeroized);
 

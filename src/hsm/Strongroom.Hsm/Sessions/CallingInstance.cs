@@ -4,10 +4,7 @@ using Strongroom.Hsm.Mechanisms;
 
 namespace Strongroom.Hsm.Sessions;
 
-/// <summary>
-/// The state of an instance in this HSM: its login, sessions, session objects and open operations. All connections of the instance share
-/// it.
-/// </summary>
+/// <summary>An instance's login, sessions, session objects and operations, shared by its connections.</summary>
 public sealed class CallingInstance
 {
     private const int NotGranted = 0;
@@ -16,7 +13,6 @@ public sealed class CallingInstance
 
     // Written by login and logout, which hold LoginGate. Read by every request.
     private volatile Login? _login;
-    private volatile EndedLogin? _ended;
     private int _contextLogins;
     private volatile string _address = "";
     private volatile CachedSubject? _cachedSubject; // if two threads create it at the same time, the only effect is an additional line in the log
@@ -39,10 +35,8 @@ public sealed class CallingInstance
 
     internal SessionObjects Objects { get; }
 
-    /// <summary>Challenges that the instance has not answered yet.</summary>
     internal Challenges Challenges { get; } = new();
 
-    /// <summary>The limits for all instances together.</summary>
     internal Budget Budget { get; }
 
     /// <summary>The creations that the client has cancelled before they stored anything.</summary>
@@ -73,8 +67,8 @@ public sealed class CallingInstance
     /// <summary>The last login, if it ended without a logout. Null after the next login.</summary>
     internal EndedLogin? Ended
     {
-        get => _ended;
-        set => _ended = value;
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
     }
 
     /// <summary>Replaces a login, or no login, unless it has changed meanwhile.</summary>
@@ -84,7 +78,7 @@ public sealed class CallingInstance
     internal string Address
     {
         get => _address;
-        set => _address = _address == value ? _address : value;
+        set => _address = _address == value ? _address : value; // Subject's cache compares it by reference
     }
 
     /// <summary>The acting user and the address, for the audit log.</summary>
@@ -116,6 +110,7 @@ public sealed class CallingInstance
     /// <summary>The position up to which the audit log must be durable before this instance gets another reply.</summary>
     internal long MustBeDurable => Volatile.Read(ref _mustBeDurable);
 
+    /// <summary>Raises <see cref="MustBeDurable"/> to this position in the audit log, but never lowers it.</summary>
     internal void AuditedUpTo(long ordinal)
     {
         long current = MustBeDurable;
@@ -130,7 +125,7 @@ public sealed class CallingInstance
     /// because they do not say which operation they confirm.</param>
     internal void GrantContextLogin(bool ofAnyKind) => Volatile.Write(ref _contextLogins, ofAnyKind ? ForAnyUse : ForSingleCall);
 
-    /// <summary>Takes the context-specific login that confirms this use. It can't be used again.</summary>
+    /// <summary>Uses up the session's context-specific login for this use, or else the instance's. False if none.</summary>
     internal bool TakeContextLogin(SessionId session, Use use, ObjectHandle key)
     {
         if (Sessions.TryGetValue(session, out Session? open) && open.ContextLogins.Take(use, key))
@@ -144,7 +139,6 @@ public sealed class CallingInstance
             : Interlocked.CompareExchange(ref _contextLogins, NotGranted, ForAnyUse) == ForAnyUse;
     }
 
-    /// <summary>Ends the context-specific login when the user logs out.</summary>
     internal void EndContextLogin() => Volatile.Write(ref _contextLogins, NotGranted);
 
     private sealed record CachedSubject(Login? Login, string Address, EnrolledKmsServer? Server, AuditSubject Subject);

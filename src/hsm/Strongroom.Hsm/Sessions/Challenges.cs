@@ -3,10 +3,7 @@ using Strongroom.Hsm.Users;
 
 namespace Strongroom.Hsm.Sessions;
 
-/// <summary>
-/// The unanswered challenges of one instance. Each is valid only once, for some minutes, for one purpose and one user. Their number is
-/// limited.
-/// </summary>
+/// <summary>An instance's few open challenges. Each is valid once, briefly, for one purpose and one user.</summary>
 internal sealed class Challenges
 {
     private const int MaxChallenges = 4;
@@ -37,7 +34,7 @@ internal sealed class Challenges
         return value;
     }
 
-    /// <summary>Takes an answered challenge. It can't be answered again, even if the signature is wrong.</summary>
+    /// <summary>Removes a challenge, so that it is answered only once. False if it is unknown or has expired.</summary>
     public bool Take(ChallengePurpose purpose, string user, ReadOnlySpan<byte> value, TimeSpan now)
     {
         lock (_lock)

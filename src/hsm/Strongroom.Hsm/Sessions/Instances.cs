@@ -39,6 +39,7 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
         }
     }
 
+    /// <summary>Counts a new connection of an instance. At the limit, a new instance evicts a disconnected one.</summary>
     public Outcome<CallingInstance> Attach(InstanceKey instance)
     {
         Sweep();
@@ -60,7 +61,7 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
                     evicted = RemoveOldest(_disconnected.Count > 0 ? _disconnected : _cutOff);
                 }
 
-                node = new(new CallingInstance(instance, budget));
+                node = new LinkedListNode<CallingInstance>(new CallingInstance(instance, budget));
                 _callers.Add(instance, node);
             }
 
@@ -103,11 +104,11 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
     {
         lock (_lock)
         {
-            return RemoveAfter(_disconnected, SessionLimits.Linger) ?? RemoveAfter(_cutOff, SessionLimits.CutOffLinger);
+            return RemoveIfExpired(_disconnected, SessionLimits.Linger) ?? RemoveIfExpired(_cutOff, SessionLimits.CutOffLinger);
         }
 
-        CallingInstance? RemoveAfter(LinkedList<CallingInstance> list, TimeSpan time) =>
-            list.First is { } oldest && clock.Now - oldest.Value.LeftAt >= time ? RemoveOldest(list) : null;
+        CallingInstance? RemoveIfExpired(LinkedList<CallingInstance> list, TimeSpan lifetime) =>
+            list.First is { } oldest && clock.Now - oldest.Value.LeftAt >= lifetime ? RemoveOldest(list) : null;
     }
 
     private CallingInstance RemoveOldest(LinkedList<CallingInstance> list)

@@ -87,7 +87,7 @@ public sealed class KeptReplies
                 _lastPart = Math.Max(_lastPart, reply.Request);
             }
 
-            // The login or the session may have ended meanwhile.
+            // The entry is no longer in the list if its login or session has ended meanwhile.
             if (frame.IsEmpty || _replies.LastIndexOf(reply) < 0 || !TryMakeRoom(reply, frame.Length))
             {
                 Remove(reply);
@@ -149,7 +149,7 @@ public sealed class KeptReplies
         }
     }
 
-    // A null function matches any. A request above _highestRequest is new, so it needs no search.
+    // Returns a request's newest entry. A null function matches any. Requests above _highestRequest need no search.
     private KeptReply? Find(ulong request, ulong? function)
     {
         for (int at = _replies.Count - 1; at >= 0 && request <= _highestRequest; at--)
@@ -189,7 +189,8 @@ public sealed class KeptReplies
         return true;
     }
 
-    // Keeps fewer replies once a quarter of the memory is used. The rest is reserved for multi-part output.
+    // Removes the oldest replies above the limit, except running and secret ones. The limit is lower once a quarter of
+    // the memory for replies is used, because the rest is reserved for multi-part output.
     private void RemoveOldest(KeptReply newest)
     {
         int keptCount = _bytes.Count > SessionLimits.KeptOutput / 4 ? _minCount : _maxCount;

@@ -5,7 +5,7 @@ namespace Strongroom.Hsm.Sessions;
 /// <summary>Manages the logins of all instances, and decides when a login ends.</summary>
 internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle> forgetKey, Action<string> notice)
 {
-    /// <summary>Returns the login of an instance if it is still valid.</summary>
+    /// <summary>Returns an instance's valid login, or null. A login that has become invalid is ended here.</summary>
     public Login? Current(CallingInstance caller)
     {
         if (caller.Login is not { } login)
@@ -21,7 +21,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         if (AfterOwnPinChange(caller, login) is { } next)
         {
             caller.TryReplace(login, next);
-            return Current(caller);
+            return Current(caller); // reads it again, because another thread may have replaced it first
         }
 
         if (caller.TryReplace(login, after: null))
@@ -103,9 +103,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         return true;
     }
 
-    /// <summary>
-    /// Logs out. Private session objects and open operations are deleted. Public session objects and sessions stay (PKCS#11 3.2, C_Logout).
-    /// </summary>
+    /// <summary>Logs out. Only private session objects and open operations end (PKCS#11 3.2, C_Logout).</summary>
     public void End(CallingInstance caller)
     {
         caller.Login = null;
@@ -116,7 +114,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     public bool HasChangedPin(CallingInstance caller, ulong request) =>
         request != 0 && state.Recent.TryGet(new CreationId(caller.Instance, CreationNumber.OfChange(request)), out _);
 
-    /// <summary>Returns the records by which other HSMs recognise a repeated C_SetPIN and continue its login.</summary>
+    /// <summary>Returns a record that identifies a repeated C_SetPIN, and one that continues the login, if any.</summary>
     /// <param name="request">0 if the client does not repeat the request.</param>
     /// <param name="generation">Of the new credentials. The records store it in place of an object handle.</param>
     public DoneRequest[] RecordsOfPinChange(CallingInstance caller, ulong request, Login? login, ulong generation)
@@ -130,8 +128,8 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         return login is null ? [done] : [done, done with { Request = new CreationId(caller.Instance, CreationNumber.OfGeneration(login.Generation)) }];
     }
 
-    // Returns the login that continues after the caller's own C_SetPIN, or null. All other logins of the user end.
-    // The HSM that made the change may fail before the caller has a new ticket.
+    // If this instance changed the user's PIN, returns its login with the new credentials, else null. So the login
+    // survives even if the HSM that made the change fails before it issues a new ticket.
     private Login? AfterOwnPinChange(CallingInstance caller, Login login)
     {
         if (!state.Recent.TryGet(new CreationId(caller.Instance, CreationNumber.OfGeneration(login.Generation)), out RecentCreations.Result change))
@@ -139,11 +137,12 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
             return null;
         }
 
-        var next = new Login(login.User, login.Name, login.Role, change.First.Value, login.PasswordGiven) { Epoch = login.Epoch };
+        ulong newGeneration = change.First.Value; // stored in place of a handle
+        var next = new Login(login.User, login.Name, login.Role, newGeneration, login.PasswordGiven) { Epoch = login.Epoch };
         return IsGood(next) ? next : null;
     }
 
-    // Every connection of an instance presents the same ticket, so log this only once.
+    // Remembers why a login ended. Each cause is logged only once, because every connection presents the same ticket.
     private void RecordEnd(CallingInstance caller, Login login, Cause cause)
     {
         bool isNew = caller.Ended?.Cause != cause;
@@ -163,9 +162,6 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
             session.DropAll();
         }
 
-        foreach (HsmObject removed in caller.Objects.RemoveWhere(item => item.Has(ObjectFlags.Private)))
-        {
-            forgetKey(removed.Handle);
-        }
+        caller.Objects.RemoveWhere(item => item.Has(ObjectFlags.Private), forgetKey);
     }
 }

@@ -3,7 +3,6 @@ namespace Strongroom.Hsm.Sessions;
 /// <summary>Limits for the state of instances, so that no client can use up the HSM's memory.</summary>
 internal static class SessionLimits
 {
-    /// <summary>Maximum number of instances at the same time.</summary>
     public const int Instances = 16_384;
 
     /// <summary>Maximum number of sessions of one instance. (In CloudHSM: 1,024.)</summary>
@@ -12,7 +11,6 @@ internal static class SessionLimits
     /// <summary>Maximum number of sessions of all instances together.</summary>
     public const int Sessions = 262_144;
 
-    /// <summary>Maximum number of session objects of one instance.</summary>
     public const int ObjectsPerInstance = 16_384;
 
     /// <summary>Maximum number of session objects of all instances together.</summary>
@@ -24,7 +22,6 @@ internal static class SessionLimits
     /// <summary>Maximum bytes of all <see cref="KeptReplies"/> together.</summary>
     public const int KeptOutput = 128 << 20;
 
-    /// <summary>Maximum number of replies that a session keeps.</summary>
     public const int RepliesPerSession = 256;
 
     /// <summary>Number of replies that an instance keeps for requests without a session.</summary>

@@ -64,10 +64,11 @@ internal sealed class SessionObjects(Tally tally)
         return true;
     }
 
-    public IReadOnlyList<HsmObject> RemoveWhere(Func<HsmObject, bool> condition)
+    /// <summary>Removes all matching objects, and then passes each handle to <paramref name="forgetKey"/>.</summary>
+    public void RemoveWhere(Func<HsmObject, bool> condition, Action<ObjectHandle> forgetKey)
     {
         List<HsmObject> removed = [.. _byHandle.Values.Where(condition)];
         removed.ForEach(item => Remove(item.Handle));
-        return removed;
+        removed.ForEach(item => forgetKey(item.Handle));
     }
 }

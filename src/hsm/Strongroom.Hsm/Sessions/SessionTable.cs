@@ -1,12 +1,8 @@
 namespace Strongroom.Hsm.Sessions;
 
-/// <summary>
-/// Opens and closes sessions. After a restart, this HSM does not know the existing sessions. They are opened again when they are first
-/// used.
-/// </summary>
+/// <summary>Opens and closes sessions. After a restart, an unknown session is reopened at its first use.</summary>
 internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey)
 {
-    /// <summary>Returns the session with this id. Opens it if necessary.</summary>
     public Outcome<Session> Require(CallingInstance caller, SessionId id)
     {
         if (caller.Sessions.TryGetValue(id, out Session? session))
@@ -49,10 +45,7 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
 
         caller.Budget.Sessions.Subtract();
         session.Dispose();
-        foreach (HsmObject item in caller.Objects.RemoveWhere(item => item.Session == id))
-        {
-            forgetKey(item.Handle);
-        }
+        caller.Objects.RemoveWhere(item => item.Session == id, forgetKey);
     }
 
     /// <summary>Ends all sessions of an instance, and its login.</summary>
@@ -70,23 +63,20 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
     {
         CloseAll(caller);
         caller.Replies.ForgetAll();
-        foreach (HsmObject item in caller.Objects.RemoveWhere(_ => true))
-        {
-            forgetKey(item.Handle);
-        }
+        caller.Objects.RemoveWhere(_ => true, forgetKey);
     }
 
-    /// <summary>Returns null if the session can't be opened.</summary>
+    /// <summary>Returns a session's kept replies (null: the instance's), or null if it can't be opened.</summary>
     public KeptReplies? RepliesOf(CallingInstance caller, SessionId? id)
     {
         // If the login has ended, this clears its secret replies.
         _ = logins.Current(caller);
-        if (id is not { } named)
+        if (id is not { } sessionId)
         {
             return caller.Replies;
         }
 
-        Outcome<Session> session = Require(caller, named);
+        Outcome<Session> session = Require(caller, sessionId);
         return session.IsOk ? session.Value.Replies : null;
     }
 

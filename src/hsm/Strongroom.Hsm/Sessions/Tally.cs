@@ -10,7 +10,7 @@ internal sealed class Tally(int limit)
 
     public int Count => Volatile.Read(ref _count);
 
-    /// <returns>False if the limit is reached. Then the counter does not change.</returns>
+    /// <summary>Adds the amount. Returns false, and counts a refusal instead, if that would exceed the limit.</summary>
     public bool TryAdd(int amount = 1)
     {
         if (Interlocked.Add(ref _count, amount) <= limit)

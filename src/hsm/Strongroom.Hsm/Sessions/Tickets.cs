@@ -25,21 +25,20 @@ internal sealed class Tickets(ClusterKeys keys, Clock clock, MembershipView memb
     public Ticket Issue(InstanceKey instance, Login login)
     {
         Moment now = clock.Now;
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(11);
-        writer.WriteInt32(Format);
-        writer.WriteByteString(instance.ToArray());
-        writer.WriteUInt64(login.User.Value);
-        writer.WriteTextString(login.Name);
-        writer.WriteInt32((int)login.Role);
-        writer.WriteUInt64(login.Generation);
-        writer.WriteByteString(now.BootId.ToByteArray());
-        writer.WriteInt64((long)now.SinceBoot.TotalMilliseconds);
-        writer.WriteInt64(now.Wall.ToUnixTimeMilliseconds());
-        writer.WriteInt64((long)now.Since(login.PasswordGiven).TotalMilliseconds);
-        writer.WriteUInt64(login.Epoch);
-        writer.WriteEndArray();
-        return new Ticket(_sealer.Seal(Path, 0, writer.Encode()), RenewWithin);
+        byte[] content = Store.RecordCbor.Write(length: 11, Format, writer =>
+        {
+            writer.WriteByteString(instance.ToArray());
+            writer.WriteUInt64(login.User.Value);
+            writer.WriteTextString(login.Name);
+            writer.WriteInt32((int)login.Role);
+            writer.WriteUInt64(login.Generation);
+            writer.WriteByteString(now.BootId.ToByteArray());
+            writer.WriteInt64((long)now.SinceBoot.TotalMilliseconds);
+            writer.WriteInt64(now.Wall.ToUnixTimeMilliseconds());
+            writer.WriteInt64((long)now.Since(login.PasswordGiven).TotalMilliseconds);
+            writer.WriteUInt64(login.Epoch);
+        });
+        return new Ticket(_sealer.Seal(Path, 0, content), RenewWithin);
     }
 
     /// <summary>Decrypts a ticket. Use <see cref="Logins"/> to check whether its login is still valid.</summary>
@@ -89,10 +88,9 @@ internal sealed class Tickets(ClusterKeys keys, Clock clock, MembershipView memb
 
         // The wall clock of another host may be slow. This must not make a login younger than the ticket states.
         TimeSpan sincePassword = passwordAge + (age > TimeSpan.Zero ? age : TimeSpan.Zero);
-        return new Login(user, name, role, generation, new Moment(now.BootId, now.SinceBoot - sincePassword, now.Wall - sincePassword))
-        {
-            // A ticket of an earlier format ends before the login's epoch.
-            Epoch = reader.PeekState() == CborReaderState.EndArray ? 0 : Math.Min(reader.ReadUInt64(), ticket.Epoch),
-        };
+        var passwordGiven = new Moment(now.BootId, now.SinceBoot - sincePassword, now.Wall - sincePassword);
+        bool hasEpoch = reader.PeekState() != CborReaderState.EndArray; // tickets of an earlier format have none
+        ulong epoch = hasEpoch ? Math.Min(reader.ReadUInt64(), ticket.Epoch) : 0;
+        return new Login(user, name, role, generation, passwordGiven) { Epoch = epoch };
     }
 }

@@ -58,6 +58,7 @@ internal sealed record ClusterSetting(
         bool isOfFipsMode = false
     ) => new(name, settings => isOn(settings) ? On : Off, (settings, value) => value is On or Off ? change(settings, value == On) : null, isOpen, isOfFipsMode);
 
+    // Sets the login age. "off" is valid and means no limit. Returns null for an invalid value.
     private static ClusterSettings? ChangeLoginAge(ClusterSettings settings, string value)
     {
         TimeSpan? age = ParseAge(value);
@@ -76,13 +77,13 @@ internal sealed record ClusterSetting(
 
     private static string WithUnit(long count, char unit) => string.Create(CultureInfo.InvariantCulture, $"{count}{unit}");
 
-    // 30m, 12h or 90d: at least one minute, at most ten years.
+    // Like ParseDuration, but refuses seconds, so an age is at least one minute.
     private static TimeSpan? ParseAge(string value) => value.EndsWith('s') ? null : ParseDuration(value);
 
-    // Also accepts seconds.
+    // Parses 45s, 30m, 12h or 90d. Returns null unless it is positive and at most ten years.
     private static TimeSpan? ParseDuration(string value)
     {
-        long unit = value switch
+        long ticksPerUnit = value switch
         {
             [_, .., 's'] => TimeSpan.TicksPerSecond,
             [_, .., 'm'] => TimeSpan.TicksPerMinute,
@@ -90,11 +91,11 @@ internal sealed record ClusterSetting(
             [_, .., 'd'] => TimeSpan.TicksPerDay,
             _ => 0,
         };
-        if (unit == 0 || !int.TryParse(value[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out int count))
+        if (ticksPerUnit == 0 || !int.TryParse(value[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out int count))
         {
             return null;
         }
 
-        return count > 0 && count <= MaxDays * TimeSpan.TicksPerDay / unit ? new TimeSpan(count * unit) : null;
+        return count > 0 && count <= MaxDays * TimeSpan.TicksPerDay / ticksPerUnit ? new TimeSpan(count * ticksPerUnit) : null;
     }
 }

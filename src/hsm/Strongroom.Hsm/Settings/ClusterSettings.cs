@@ -101,7 +101,7 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     internal static ClusterSettings Read(ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read("The cluster's settings", content, reader => (reader.ReadStartArray(), reader.ReadInt32()) switch
+        RecordCbor.Read("The cluster's settings", content, reader => (Length: reader.ReadStartArray(), Format: reader.ReadInt32()) switch
             {
                 (2, FormatOfPkcs1Alone) => new ClusterSettings(reader.ReadBoolean()),
                 (2, Format) => ReadNamed(reader),

@@ -53,7 +53,10 @@ internal sealed class JobRules(ClusterView state, string hsm)
         return isApproved ? ArgumentsOf(SharedJson.Read(job)) : null;
     }
 
-    /// <summary>Returns what a change of a job needs. A mark is the record with the hash of an approved job.</summary>
+    /// <summary>
+    /// Returns the approval that writing or deleting a job's record needs, or its refusal. Opening a job also stores its
+    /// hash as a mark of approval. Deleting or finishing the job removes that mark.
+    /// </summary>
     public Requirement Of(ISealedView view, SharedRecord record)
     {
         bool isDeletion = record.Content.IsEmpty;
@@ -61,7 +64,7 @@ internal sealed class JobRules(ClusterView state, string hsm)
         {
             // Any machine can continue a job, by deleting the part that has failed.
             bool isOwnPart = record.Name.EndsWith($"/{hsm}", StringComparison.Ordinal);
-            return isDeletion || isOwnPart ? Requirement.None : new(Refusal: NotOwnPart);
+            return isDeletion || isOwnPart ? Requirement.None : new Requirement(Refusal: NotOwnPart);
         }
 
         string name = record.Name[Prefix.Length..];
@@ -99,8 +102,7 @@ internal sealed class JobRules(ClusterView state, string hsm)
         }
 
         JsonNode arguments = ArgumentsOf(job) ?? throw new FormatException("it has no arguments");
-        string operation = Describe(name, arguments);
-        return new(operation) { Changes = [Change.Put(MarkPrefix + name, SHA256.HashData(record.Content.Span))] };
+        return new(Describe(name, arguments)) { Changes = [Change.Put(MarkPrefix + name, SHA256.HashData(record.Content.Span))] };
     }
 
     /// <summary>Whether a record sets the repository of an approved job, and leaves the region key as it is.</summary>
@@ -137,12 +139,12 @@ internal sealed class JobRules(ClusterView state, string hsm)
         return $"send {logs} to the receiver {nameAndAddress} {RetentionRules.ConnectionOf(receiver)}";
     }
 
-    // The id is a hash of the set's public key, which each HSM checks.
+    // Describes the new share set for approvers. Its id is a hash of the set's public key, which each HSM checks.
     private static string DescribeShares(JsonNode arguments)
     {
-        JsonNode set = SharedJson.Parse((string?)arguments["share_set"]) ?? throw new FormatException("it has no set");
-        string[] holders = [.. (set["holders"]?.AsArray() ?? []).Select(holder => (string?)holder?["name"] ?? "")];
-        string summary = $"{(string?)set["id"]} ({(int?)set["threshold"]} of {holders.Length})";
+        JsonNode shareSet = SharedJson.Parse((string?)arguments["share_set"]) ?? throw new FormatException("it has no set");
+        string[] holders = [.. (shareSet["holders"]?.AsArray() ?? []).Select(holder => (string?)holder?["name"] ?? "")];
+        string summary = $"{(string?)shareSet["id"]} ({(int?)shareSet["threshold"]} of {holders.Length})";
         return $"replace the shares by set {summary}, held by {OperationTexts.Escape(string.Join(", ", holders))}";
     }
 

@@ -27,6 +27,7 @@ internal sealed record ListedMachine(
     /// <summary>The store of a machine whose removal has finished.</summary>
     public const string Removed = "removed";
 
+    /// <summary>Returns the SHA-256 of the machine's certificate in DER.</summary>
     /// <exception cref="FormatException">The text has more than the one certificate that admins see.</exception>
     public byte[] ComputePin()
     {

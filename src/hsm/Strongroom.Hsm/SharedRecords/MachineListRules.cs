@@ -14,16 +14,18 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
 
     private static readonly Requirement Refused = new(Refusal: Unapproved);
 
+    /// <summary>Returns the approval that writing or deleting a machine's record needs, or its refusal.</summary>
     public Requirement Of(SharedRecord record)
     {
         ListedMachine? before = ListedMachine.Read(state.Shared.ByName.GetValueOrDefault(record.Name));
         if (ListedMachine.Read(record) is not { } after)
         {
-            // The machines undo an unfinished join by themselves.
+            // Only the record of a joining machine may be deleted, because machines undo an unfinished join themselves.
             return before is null or { Stage: ListedMachine.Joining } ? Requirement.None : Refused;
         }
 
-        if (before?.Stage == ListedMachine.Leaving && after is { Stage: ListedMachine.Leaving, Store: ListedMachine.Removed })
+        bool finishesRemoval = after is { Stage: ListedMachine.Leaving, Store: ListedMachine.Removed };
+        if (before?.Stage == ListedMachine.Leaving && finishesRemoval)
         {
             return before.IsSameAs(after with { Store = before.Store }) ? Requirement.None : Refused;
         }
@@ -46,25 +48,21 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         return BeginsList(before, after) ? Requirement.None : CheckAddition(after);
     }
 
-    // Only the address and the certificate change, so the machine keeps its HSMs, its KMS server and its vote.
+    // Whether a member changes only its address and certificate, and keeps its HSMs, its KMS server and its vote.
     private static bool IsMove(ListedMachine before, ListedMachine after) =>
         before is { Stage: ListedMachine.Member, IsBeingRemoved: false, IsStolen: false }
         && before.Address != after.Address
         && before.Hsms.SequenceEqual(after.Hsms)
-        && before with { Address = after.Address, Certificate = after.Certificate, Hsms = after.Hsms } == after;
+        && before with { Address = after.Address, Certificate = after.Certificate, Hsms = after.Hsms } == after; // == compares Hsms by reference
 
+    // Checks a change of a machine that keeps its zone, address, certificate and etcd.
     private Requirement CheckUpdate(ListedMachine before, ListedMachine after)
     {
-        // BeginsList treats a machine without HSMs as lost. Marking a machine as second can take away its etcd vote.
+        // A machine without HSMs counts as lost. Marking a machine as second can take away its etcd vote.
         bool losesHsms = HasHsm(before) && !HasHsm(after);
+        bool becomesSecond = after.IsSecond && !before.IsSecond;
         bool cancelsRemoval = before.IsBeingRemoved && !after.IsBeingRemoved;
-        if (losesHsms || cancelsRemoval || (after.IsSecond && !before.IsSecond))
-        {
-            return Refused;
-        }
-
-        // A removal withdraws the listed HSMs. A stolen machine must not put another machine's HSM in the place of its own.
-        if (after.Hsms.Except(before.Hsms).Any(hsm => ListMachinesOf(before.Store).Any(other => other.Hsms.Contains(hsm))))
+        if (losesHsms || cancelsRemoval || becomesSecond || ClaimsForeignHsm(before, after))
         {
             return Refused;
         }
@@ -97,7 +95,12 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         return after.Stage == before.Stage ? Requirement.None : Refused;
     }
 
-    // This approval names only the machine. So CheckUpdate also requires that of the removal, with the certificate.
+    // A removal withdraws the listed HSMs. So a stolen machine must not list another machine's HSM in place of its own.
+    private bool ClaimsForeignHsm(ListedMachine before, ListedMachine after) =>
+        after.Hsms.Except(before.Hsms).Any(hsm => ListMachinesOf(before.Store).Any(other => other.Hsms.Contains(hsm)));
+
+    // Whether admins have approved treating a machine that is being removed as stolen. That approval names only the
+    // machine, so CheckUpdate also requires the approval of the removal, which names the certificate.
     private bool MayMarkAsStolen(ListedMachine before, ListedMachine after) =>
         after.IsBeingRemoved
         && after.Stage == before.Stage

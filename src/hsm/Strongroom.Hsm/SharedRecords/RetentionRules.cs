@@ -55,7 +55,10 @@ internal static class RetentionRules
             read(After()) < read(Before()) ? $"{verb} {read(After())} {unit}" : null;
     }
 
-    /// <summary>Looks only at addresses, because renaming a receiver needs no approvals. A malformed record deletes no receiver.</summary>
+    /// <summary>
+    /// Whether an audit receiver has this address. Its name is ignored, because renaming needs no approvals. True if the
+    /// settings are malformed, so that a damaged record does not delete a receiver.
+    /// </summary>
     public static bool HasReceiver(SharedRecordSet records, string address)
     {
         try
@@ -71,6 +74,7 @@ internal static class RetentionRules
 
     private static bool NeverExpires(JsonNode? backup) => (bool?)backup?["never_expires"] == true;
 
+    // Describes a change that keeps audit logs for less time, or stops or redirects their delivery. Else returns null.
     private static string? DescribeAuditChange(JsonNode? before, JsonNode? after, bool namesReceivers)
     {
         var retention = AuditRetention.Of(after);
@@ -91,10 +95,11 @@ internal static class RetentionRules
     // Describes the receivers whose protocol or CA changes, because a wrong one also ends the delivery.
     private static IEnumerable<string> ChangedConnections(JsonNode? before, JsonNode? after)
     {
-        ILookup<string?, string> earlier = Receivers(before).ToLookup(AddressOf, ConnectionOf);
-        return Receivers(after)
-            .Where(receiver => earlier.Contains(AddressOf(receiver)) && !earlier[AddressOf(receiver)].Contains(ConnectionOf(receiver)))
-            .Select(receiver => $". Connect to {AddressOf(receiver)} {ConnectionOf(receiver)}");
+        ILookup<string?, string> formerConnections = Receivers(before).ToLookup(AddressOf, ConnectionOf);
+        return from receiver in Receivers(after)
+            let address = AddressOf(receiver)
+            where formerConnections.Contains(address) && !formerConnections[address].Contains(ConnectionOf(receiver))
+            select $". Connect to {address} {ConnectionOf(receiver)}";
     }
 
     private static JsonArray Receivers(JsonNode? audit) => audit?["forward"]?.AsArray() ?? [];
@@ -134,7 +139,7 @@ internal static class RetentionRules
         return hasRepository && !JsonNode.DeepEquals(before, after) ? operation : null;
     }
 
-    // Anybody can list requests, so they must not show a key.
+    // Describes a repository. The region key appears only as a fingerprint, because anybody can list requests.
     private static string DescribeRepository(JsonNode? before, JsonNode after)
     {
         string key = JsonNode.DeepEquals(before?["key"], after["key"]) ? "the same region key" : $"the region key {Fingerprint(after["key"])}";
@@ -144,7 +149,7 @@ internal static class RetentionRules
     public static string DescribeStore(JsonNode? store)
     {
         var settings = (store?.AsObject() ?? []).Where(setting => setting.Value is not null);
-        var storeFirst = settings.OrderBy(setting => setting.Key != "store");
+        var storeFirst = settings.OrderBy(setting => setting.Key != "store"); // false sorts before true
         return string.Join(", ", storeFirst.Select(setting => DescribeSetting(setting.Key, setting.Value!)));
     }
 

@@ -36,9 +36,9 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
             return new(Refusal: Malformed);
         }
 
-        if (StolenMachines.RefuseMark(state, view, record) is { } late)
+        if (StolenMachines.RefuseMark(state, view, record) is { } refusal)
         {
-            return new(Refusal: late);
+            return new(Refusal: refusal);
         }
 
         try
@@ -56,6 +56,7 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
         }
     }
 
+    // Refuses an operation whose text admins could not read, because it is too long or is not printable ASCII.
     private static Requirement RefuseUnreadable(Requirement requirement)
     {
         ReadOnlySpan<char> text = requirement.OperationText;

@@ -22,9 +22,10 @@ internal static class StolenMachines
     /// <summary>Refuses to mark a machine as stolen if it has no HSM whose removal could end the tickets.</summary>
     public static Cause? RefuseMark(ClusterView state, ISealedView view, SharedRecord record)
     {
-        if (ReadMachine(record) is not { IsStolen: true } marked || ReadMachine(state.Shared.ByName.GetValueOrDefault(record.Name)) is { IsStolen: true })
+        SharedRecord? stored = state.Shared.ByName.GetValueOrDefault(record.Name);
+        if (ReadMachine(record) is not { IsStolen: true } marked || ReadMachine(stored) is { IsStolen: true })
         {
-            return null;
+            return null; // The change does not newly mark a machine as stolen.
         }
 
         bool hasMember = marked.Hsms.Any(hsm => view.Version(MemberRecord.PathOf(hsm)) is not null);

@@ -20,7 +20,6 @@ internal static class SignerKey
     private const string P256 = "1.2.840.10045.3.1.7";
     private const string Edwards = "1.3.101.112";
 
-    /// <summary>Whether these bytes are a public key of a supported type.</summary>
     public static bool IsOne(ReadOnlyMemory<byte> info)
     {
         using EvpKey? key = TryOpen(info);
@@ -93,15 +92,15 @@ internal static class SignerKey
         AsnReader body = reader.ReadSequence();
         reader.ThrowIfNotEmpty();
         AsnReader algorithm = body.ReadSequence();
-        byte[] bits = body.ReadBitString(out int unused);
+        byte[] keyBytes = body.ReadBitString(out int unusedBits);
         body.ThrowIfNotEmpty();
         string oid = algorithm.ReadObjectIdentifier();
         return oid switch
         {
-            _ when unused != 0 => null,
-            Rsa => OpenRsa(bits),
-            Ec when algorithm.ReadObjectIdentifier() == P256 => EvpKey.TryOpenEcPublic(EcCurve.P256, bits, out EvpKey? key) ? key : null,
-            Edwards when bits.Length == RawCurve.KeySize => EvpKey.OpenRawPublic(RawCurve.Ed25519, bits),
+            _ when unusedBits != 0 => null,
+            Rsa => OpenRsa(keyBytes),
+            Ec when algorithm.ReadObjectIdentifier() == P256 => EvpKey.TryOpenEcPublic(EcCurve.P256, keyBytes, out EvpKey? key) ? key : null,
+            Edwards when keyBytes.Length == RawCurve.KeySize => EvpKey.OpenRawPublic(RawCurve.Ed25519, keyBytes),
             _ => null,
         };
     }

@@ -37,17 +37,12 @@ internal sealed record UserRecord(UserId Id, string Name, Role Role, ReadOnlyMem
     /// <summary>Whether the user is locked. An admin unlocks the user by changing the password.</summary>
     public bool Locked { get; init; }
 
-    /// <summary>
-    /// The last unlocked admin is delayed instead of locked. Until this time, every password is refused. Null if there is no delay.
-    /// </summary>
+    /// <summary>The last unlocked admin is not locked, but refused until this time. Null: no delay.</summary>
     public Moment? NotBefore { get; init; }
 
     public DateTimeOffset LastLogin { get; init; }
 
-    /// <summary>
-    /// The public key (SubjectPublicKeyInfo) for approvals and multi-factor logins. As in CloudHSM there is one key for both. Empty if
-    /// there is none.
-    /// </summary>
+    /// <summary>The one key (SubjectPublicKeyInfo) for both approvals and MFA, as in CloudHSM. Empty: none.</summary>
     public ReadOnlyMemory<byte> TokenKey { get; init; }
 
     /// <summary>Whether the key is registered for approvals.</summary>
@@ -150,7 +145,7 @@ internal sealed record UserRecord(UserId Id, string Name, Role Role, ReadOnlyMem
         }
     }
 
-    // The time has no boot id, so only the wall clock is used for it.
+    // Converts Unix milliseconds to a moment without a boot id, so only its wall clock counts. 0 means none.
     private static Moment? ReadWall(long milliseconds) =>
         milliseconds == 0 ? null : new Moment(Guid.Empty, TimeSpan.Zero, DateTimeOffset.FromUnixTimeMilliseconds(milliseconds));
 }

@@ -25,7 +25,7 @@ internal sealed class UserTable
     public UserRecord? FindTyped(Role role, string name) => UserNames.Normalize(name) is { IsOk: true } normal ? Find(role, normal.Value) : null;
 
     /// <summary>Returns the present record of a user, or null if the user was deleted.</summary>
-    public UserRecord? Current(UserRecord known) => Find(known.Role, known.Name) is { } current && current.Id == known.Id ? current : null;
+    public UserRecord? Current(UserRecord earlier) => Find(earlier.Role, earlier.Name) is { } current && current.Id == earlier.Id ? current : null;
 
     /// <summary>Returns the user's name for the audit log. Null if there is no such user, because the typed text may be a password.</summary>
     public string? NameForAudit(string name, Role role) => FindTyped(role, name)?.Name;

@@ -14,12 +14,14 @@ namespace Strongroom.HsmHost.AuditForwarding;
 /// <param name="To">The receiver's address. Null in the files of 0.10.0.</param>
 internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOffset? Opened = null, string? To = null)
 {
-    /// <summary>The beginning of the log.</summary>
     public static readonly ForwardPosition Start = new(0, 0);
 
     public static string FileOf(StateDirectory state, ForwardSettings receiver) => state.File($"audit-forward-{receiver.Name}.json");
 
-    /// <summary>A position for another address does not count, because a new receiver can get an old name.</summary>
+    /// <summary>
+    /// Reads the saved position. Returns <see cref="Start"/> if the file is unreadable or is for another address,
+    /// because a new receiver can get an old name.
+    /// </summary>
     public static ForwardPosition Read(string path, string to)
     {
         try
@@ -36,7 +38,7 @@ internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOff
     /// <exception cref="StateException">The file can't be written.</exception>
     public void Write(string path) => StateFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, HsmJson.Default.ForwardPosition));
 
-    /// <summary>Whether a log continues from here. False if it was put back to a time before this segment.</summary>
+    /// <summary>Whether forwarding can resume here. False if the log was rolled back to before this segment.</summary>
     public async ValueTask<bool> IsInAsync(IAuditFeed feed, CancellationToken cancel)
     {
         try

@@ -43,7 +43,7 @@ internal sealed class ForwardedAuditLog : IForwardedLog
         {
             var continuesFromSaved = await _savedPosition.IsInAsync(_feed, cancel);
             _reached = continuesFromSaved ? _savedPosition : ForwardPosition.Start;
-            _follower = new(_feed, _reached.Segment, _reached.Sequence);
+            _follower = new AuditFollower(_feed, _reached.Segment, _reached.Sequence);
         }
 
         var lastSequence = _follower.Last;
@@ -77,7 +77,7 @@ internal sealed class ForwardedAuditLog : IForwardedLog
     {
         if (_newestEntry is { } entry)
         {
-            _reached = new(entry.Log.Segment, entry.Event.Sequence, entry.Log.Time, _to);
+            _reached = new ForwardPosition(entry.Log.Segment, entry.Event.Sequence, Opened: entry.Log.Time, _to);
         }
 
         Volatile.Write(ref _sent, _readEvents);

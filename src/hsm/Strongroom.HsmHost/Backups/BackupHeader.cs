@@ -46,14 +46,14 @@ internal sealed record BackupHeader(string Cluster, string Hsm, string Mode, str
         }
 
         if (
-            words is not [Name, var form, var cluster, var hsm, "FIPS" or "NON_FIPS", "file" or "passphrase" or "shares", var made]
+            words is not [Name, var format, var cluster, var hsm, "FIPS" or "NON_FIPS", "file" or "passphrase" or "shares", var made]
             || !DateTimeOffset.TryParseExact(made, Time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
         )
         {
             throw new StateException($"{path} is not a backup of Strongroom");
         }
 
-        return new(cluster, hsm, words[4], words[5], time) { HasTokenKeys = form != "1", HasKms = form == "3" };
+        return new(cluster, hsm, Mode: words[4], RootOfTrust: words[5], time) { HasTokenKeys = format != "1", HasKms = format == "3" };
     }
 
     public byte[] Encode() =>

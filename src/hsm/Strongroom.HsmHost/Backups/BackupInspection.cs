@@ -38,19 +38,18 @@ internal static class BackupInspection
             var kms = reader.Header.HasKms ? await FindHeadAsync(reader.ReadAsync(seal, BackupSeal.KmsPage, cancel)) : default;
             return new InspectBackupReply(Damage: "", cluster.Epoch, cluster.Sequence, kms.Sequence);
         }
+        catch (StateException failed) when (isOpeningRoot)
+        {
+            // An unreadable key file is the caller's error, not damage of the backup.
+            throw new IdentityException(failed.Message);
+        }
         catch (StateException failed)
         {
-            // An unreadable key file is the caller's error. Any other failure is reported as damage of the backup.
-            if (isOpeningRoot)
-            {
-                throw new IdentityException(failed.Message);
-            }
-
-            return new InspectBackupReply(ProtocolText.Cut(failed.Message), Epoch: 0, Sequence: 0, KmsSequence: 0);
+            return new InspectBackupReply(Damage: ProtocolText.Cut(failed.Message), Epoch: 0, Sequence: 0, KmsSequence: 0);
         }
     }
 
-    // Reads all pages, so that damage after the head is found too.
+    // Returns the position of the store's head record. It reads all pages, so that damage after the head is found too.
     private static async Task<HeadPosition> FindHeadAsync(IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages)
     {
         var position = default(HeadPosition);

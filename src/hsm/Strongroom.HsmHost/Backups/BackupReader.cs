@@ -5,10 +5,7 @@ using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Backups;
 
-/// <summary>
-/// Reads a backup that <see cref="BackupWriter"/> wrote. The header can be read at once. The items and then the records can be read with
-/// the root of trust.
-/// </summary>
+/// <summary>Reads a backup. The header is readable at once, but items and records need the root of trust.</summary>
 internal sealed class BackupReader : IDisposable
 {
     /// <summary>The cluster's key pair in PKCS#8.</summary>
@@ -102,6 +99,7 @@ internal sealed class BackupReader : IDisposable
 
     public void Dispose() => _file.Dispose();
 
+    // Authenticates every page up to the end frame, and yields those of the wanted kind.
     private IEnumerable<byte[]> ReadPages(BackupSeal seal, byte wanted)
     {
         _file.Position = _firstPagePosition;
@@ -152,9 +150,10 @@ internal sealed class BackupReader : IDisposable
         {
             var reader = new CborReader(page, CborConformanceMode.Canonical);
             var count = (reader.ReadStartArray() ?? 0) / 2; // Each record is two items: its path and its content.
-            var records = new List<StoredRecord>(); // A backup has no revisions, so each record gets revision 1.
+            var records = new List<StoredRecord>();
             for (var i = 0; i < count; i++)
             {
+                // A backup has no revisions, so each record gets revision 1.
                 records.Add(new StoredRecord(reader.ReadTextString(), reader.ReadByteString(), new Revision(1)));
             }
 
@@ -207,5 +206,5 @@ internal sealed class BackupReader : IDisposable
         return bytes;
     }
 
-    private StateException Damaged(string found) => new($"{_path}: {found}");
+    private StateException Damaged(string problem) => new($"{_path}: {problem}");
 }

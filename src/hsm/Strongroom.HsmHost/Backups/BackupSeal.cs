@@ -11,10 +11,8 @@ namespace Strongroom.HsmHost.Backups;
 /// </summary>
 internal sealed class BackupSeal : IDisposable
 {
-    /// <summary>A page of records.</summary>
     public const byte Page = 1;
 
-    /// <summary>The last frame of the file.</summary>
     public const byte End = 2;
 
     public const byte KmsPage = 3;

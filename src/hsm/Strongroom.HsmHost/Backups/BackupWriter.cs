@@ -59,6 +59,7 @@ internal sealed class BackupWriter : IDisposable
     /// <summary>Writes an item, in the order of <see cref="BackupReader.Items"/>.</summary>
     public void WriteItem(string item, ReadOnlySpan<byte> plaintext) => WriteFrame(_seal.SealItem(item, plaintext));
 
+    /// <summary>Writes a file in page-sized parts. An empty file gets one empty part.</summary>
     public void WriteFile(string name, ReadOnlySpan<byte> content)
     {
         do

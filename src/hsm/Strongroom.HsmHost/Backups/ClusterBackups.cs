@@ -60,7 +60,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
                 RecordTimeOfBackup();
                 return made;
             }
-            catch (Exception e) when (attempt < Attempts && e is StoreException or StateException { InnerException: StoreException })
+            catch (Exception e) when (attempt < Attempts && e is (StoreException or StateException { InnerException: StoreException }))
             {
                 // Try again: the copied revision was compacted, or a key was replaced during the backup.
             }
@@ -147,7 +147,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         }
         catch (StateException)
         {
-            // The backup itself is safe on another disk. The only effect is that the warning about an old backup comes too early.
+            // The backup is complete. Without this file, only the warning about an old backup comes too early.
         }
     }
 
@@ -197,7 +197,8 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
 
         // The keys at the start of the file must still fit the copied records. A StoreException repeats the backup.
         using var tokenKeysNow = tokenKeyItem.Read();
-        if (tokenKeysNow is not null && (tokenKeys is null || !tokenKeysNow.Span.SequenceEqual(tokenKeys.Span)))
+        var haveTokenKeysChanged = tokenKeysNow is not null && (tokenKeys is null || !tokenKeysNow.Span.SequenceEqual(tokenKeys.Span));
+        if (haveTokenKeysChanged)
         {
             throw new StoreException("a domain key of the KMS was created or destroyed during the backup");
         }

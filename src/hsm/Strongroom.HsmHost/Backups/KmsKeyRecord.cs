@@ -19,7 +19,7 @@ internal sealed partial record KmsKeyRecord(string Id, string? Origin = null, in
     public static bool IsUsable(string path, byte[] content, Func<KmsKeyId, ReadOnlyMemory<byte>, bool> opens)
     {
         var key = path.StartsWith("keys/", StringComparison.Ordinal) ? JsonSerializer.Deserialize(content, Json.Default.KmsKeyRecord) : null;
-        if (key is not { DeletionWait: null, Origin: not "AWS_CLOUDHSM", Materials: { } materials })
+        if (key?.Materials is not { } materials || key.DeletionWait is not null || key.Origin == "AWS_CLOUDHSM")
         {
             return true;
         }

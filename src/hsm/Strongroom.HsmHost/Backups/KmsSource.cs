@@ -17,8 +17,8 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
     /// <exception cref="StateException">A file or the records can't be read.</exception>
     public async Task WriteAsync(BackupWriter writer, CancellationToken cancel)
     {
-        // Copy the files before the records. An anchor that is older than the records is accepted, because a crash can also cause this. An anchor that is newer
-        // than the records would cause them to be refused.
+        // Copy the files, which include the anchor, before the records. An anchor that is older than the records is
+        // accepted, as after a crash. With a newer anchor, the records would be refused.
         foreach (var file in Files)
         {
             var content = await File.ReadAllBytesAsync(file.Path, cancel);
@@ -33,20 +33,20 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
 
         try
         {
-            var place = new StoreLocation(Location);
-            if (!await place.ExistsAsync(cancel))
+            var location = new StoreLocation(Location);
+            if (!await location.ExistsAsync(cancel))
             {
                 // A KMS has no records before it first serves. These files show that it has served.
                 var hasServed = Files.Any(file => Path.GetFileName(file.Name) is "anchor" or "had-records.json");
                 if (hasServed)
                 {
-                    throw new StateException($"the KMS's records are missing from {place.Name}");
+                    throw new StateException($"the KMS's records are missing from {location.Name}");
                 }
 
                 return;
             }
 
-            await using var store = await place.OpenAsync(cancel);
+            await using var store = await location.OpenAsync(cancel);
             await StoreCopy.ReadAsync(store, page => Task.Run(() => writer.WriteRecords(page, BackupSeal.KmsPage), cancel), cancel);
         }
         catch (StoreException failed)

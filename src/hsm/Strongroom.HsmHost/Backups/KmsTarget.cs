@@ -29,20 +29,20 @@ internal sealed record KmsTarget(string Location, string Folder)
         }
 
         var isInFolder = Location.StartsWith(Folder + "/", StringComparison.Ordinal);
-        if (isInFolder && Path.GetDirectoryName(Location) is { } records && Directory.Exists(records))
+        if (isInFolder && Path.GetDirectoryName(Location) is { } recordsFolder && Directory.Exists(recordsFolder))
         {
-            foreach (var leftover in Directory.GetFiles(records, Path.GetFileName(Location) + "*"))
+            foreach (var leftover in Directory.GetFiles(recordsFolder, Path.GetFileName(Location) + "*"))
             {
                 File.Delete(leftover);
             }
         }
 
-        var place = new StoreLocation(Location);
-        var isDatabase = place.Folder is not null; // TakeAsync moves the records in an etcd aside instead.
-        if (!isRepeated && isDatabase && await place.ExistsAsync(cancel))
+        var location = new StoreLocation(Location);
+        var isDatabase = location.Folder is not null; // Records in an etcd are moved aside later instead.
+        if (!isRepeated && isDatabase && await location.ExistsAsync(cancel))
         {
             throw new StateException(
-                $"a KMS has its records at {place.Name} already. If a restore was interrupted, remove them ({place.Removal}) and try again"
+                $"a KMS has its records at {location.Name} already. If a restore was interrupted, remove them ({location.Removal}) and try again"
             );
         }
     }
@@ -78,30 +78,32 @@ internal sealed record KmsTarget(string Location, string Folder)
 
     private async Task TakeRecordsAsync(Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages, DateTimeOffset now, CancellationToken cancel)
     {
-        var place = new StoreLocation(Location);
+        var location = new StoreLocation(Location);
         if (!await readPages().AnyAsync(cancel))
         {
             // The KMS of the backup had not started yet. It can't begin in a store that exists.
-            if (await place.ExistsAsync(cancel))
+            if (await location.ExistsAsync(cancel))
             {
-                throw new StateException($"the backup has no records of the KMS, but there are some at {place.Name}. Restore it with --without-kms");
+                throw new StateException($"the backup has no records of the KMS, but there are some at {location.Name}. Restore it with --without-kms");
             }
 
             return;
         }
 
-        if (place.Folder is null) // The store is in etcd, not in a local file.
+        if (location.Folder is null) // The store is in etcd, not in a local file.
         {
-            var aside = new StoreLocation($"{place.Name}-before-restore-{now.ToUnixTimeMilliseconds()}{Location[place.Name.Length..]}");
-            await place.MoveOthersAsync(readPages, aside, () => File.AppendAllLines(Path.Combine(Folder, MovedRecords), [aside.Name]), cancel);
+            var restOfLocation = Location[location.Name.Length..];
+            var aside = new StoreLocation($"{location.Name}-before-restore-{now.ToUnixTimeMilliseconds()}{restOfLocation}");
+            void RecordMove() => File.AppendAllLines(Path.Combine(Folder, MovedRecords), [aside.Name]);
+            await location.MoveOthersAsync(readPages, aside, RecordMove, cancel);
         }
 
-        await place.FillAsync(readPages, claim: null, cancel);
+        await location.FillAsync(readPages, claim: null, cancel);
     }
 
     private void WriteFile(string name, IEnumerable<byte[]> parts)
     {
-        if (name.Split('/').Any(word => word is "" or "." or ".."))
+        if (name.Split('/').Any(segment => segment is "" or "." or "..")) // it could lead out of the folder
         {
             throw new StateException($"the backup has a file of the name '{name}'");
         }

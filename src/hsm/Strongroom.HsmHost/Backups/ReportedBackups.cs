@@ -20,7 +20,7 @@ internal sealed class ReportedBackups(StateDirectory state, TimeProvider clock)
         _arrived.TrySetResult();
     }
 
-    /// <summary>Waits for the first report, if the deployment has a repository.</summary>
+    /// <summary>Waits for the first report if there is a repository. It gives up silently ten seconds after the start.</summary>
     public async Task WaitAsync(CancellationToken cancel)
     {
         var left = ArriveWithin - clock.GetElapsedTime(_started);

@@ -74,7 +74,7 @@ internal static class AnchoredStore
     {
         var anchor = OpenAnchor(state, root, identity.Cluster);
         IStore? store = null;
-        WitnessedHead[] others;
+        WitnessedHead[] requiredHeads;
         try
         {
             store = await new StoreLocation(state).OpenAsync(cancel);
@@ -90,11 +90,11 @@ internal static class AnchoredStore
             if (state.Has(Files.HsmPlace.RecoveryFileName))
             {
                 new KnownMembers(state, root).KeepAsLost();
-                anchor.Remember(new(anchor.Position.Epoch, ulong.MaxValue), default);
+                anchor.Remember(new HeadPosition(anchor.Position.Epoch, ulong.MaxValue), default(HeadHash));
                 state.Remove(Files.HsmPlace.RecoveryFileName);
             }
 
-            others = await prepare(store, anchor);
+            requiredHeads = await prepare(store, anchor);
         }
         catch
         {
@@ -107,10 +107,10 @@ internal static class AnchoredStore
             throw;
         }
 
-        return await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, cancel, accepted, others);
+        return await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, cancel, accepted, requiredHeads);
     }
 
-    // With a full store, the HSM only refuses the request. Nothing was written yet, so it can be repeated.
+    // Opens or creates the store. A full store only refuses the request: nothing was written, so it can be repeated.
     private static async Task<IStore> CreateStoreAsync(StoreLocation store, CancellationToken cancel)
     {
         try

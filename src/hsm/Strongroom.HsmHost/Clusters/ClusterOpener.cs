@@ -161,11 +161,11 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             epochKey?.Dispose();
         }
 
-        // If admins accept the store on several HSMs at the same time, each HSM generates a key. The commit decides which key the epoch
-        // gets. So the key is stored only after the commit, and the other HSMs get it from the store.
+        // Begins the new epoch that an acceptance needs, and returns its key and members. Admins may accept the store on
+        // several HSMs at once, and the commit decides whose key wins. So the key is stored only after the commit.
         (EpochKey, IReadOnlyList<Member>)? BeginEpoch(IReadOnlyList<Member> stored)
         {
-            if (decision is not { Accepted: var accepted } || (!accepted.IsFor(opened!.Position) && opened.Damaged.Count == 0))
+            if (decision?.Accepted is not { } accepted || (!accepted.IsFor(opened!.Position) && opened.Damaged.Count == 0))
             {
                 return null; // The epoch has already begun, or somebody has restored another store, which needs no acceptance.
             }
@@ -230,6 +230,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
         }
     }
 
+    // Whether opening may have failed only because another HSM has begun an epoch whose key this HSM lacks.
     private static bool MayLackEpochKey(StoreException failed, StoreAcceptance.Decision? decision) =>
         (decision is not null || StoreAcceptance.IsOfUnknownEpoch(failed)) && !PassingFault.Is(failed);
 

@@ -7,10 +7,7 @@ using Strongroom.HsmHost.Protocol;
 
 namespace Strongroom.HsmHost.Clusters;
 
-/// <summary>
-/// The services of an HSM for its open cluster: it serves applications, forwards audit events, and follows changes of the cluster's members
-/// and certificate.
-/// </summary>
+/// <summary>Serves applications, forwards audit events, and follows changes of members and certificate.</summary>
 internal sealed class ClusterService : IAsyncDisposable
 {
     private readonly OpenCluster _cluster;
@@ -87,7 +84,7 @@ internal sealed class ClusterService : IAsyncDisposable
         }
     }
 
-    // Runs in the background and not on the thread that applies commits, because it writes files.
+    // Applies changed members and certificates. It writes files, so it must not run on the thread that applies commits.
     private void FollowMembership()
     {
         try

@@ -15,7 +15,7 @@ internal static class DiskRollback
     /// </summary>
     public static void RequireAcceptanceIfFound(StateDirectory state, RootOfTrust trust, RootKey root)
     {
-        if (trust.CounterOf(root) is not { } counter || !ClusterIdentity.Exists(state) || counter.FindRollback() is not var (cause, value))
+        if (trust.CounterOf(root) is not { } counter || !ClusterIdentity.Exists(state) || counter.FindRollback() is not var (cause, counterValue))
         {
             return;
         }
@@ -23,6 +23,6 @@ internal static class DiskRollback
         // `strongroom evidence create` recognises this event by its beginning.
         new PendingEvents(state, root).Add(AuditOperation.AuditRecovery, [$"the disk was rolled back: {cause}"]);
         using var cluster = ClusterIdentity.Open(state, root);
-        counter.Write(value, (Acceptance.AfterRollbackOfDisk(cluster.Keys.CurrentEpoch), default));
+        counter.Write(counterValue, (Acceptance.AfterRollbackOfDisk(cluster.Keys.CurrentEpoch), Hash: default));
     }
 }

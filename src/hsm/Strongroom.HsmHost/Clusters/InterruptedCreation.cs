@@ -26,7 +26,12 @@ internal sealed class InterruptedCreation(StateDirectory state, RootKey root)
         {
             await using var store = await location.OpenAsync(cancel);
             var page = await store.ReadAsync(new(Prefix: "", Limit: MaxRecords), cancel); // A creation fits on one page.
-            if (page is not { Next: null, Records: { } records } || (records.Count > 0 && !await IsOwnAndUnusedAsync(records, cluster, cancel)))
+            if (page is not { Next: null, Records: { } records })
+            {
+                return false;
+            }
+
+            if (records.Count > 0 && !await IsOwnAndUnusedAsync(records, cluster, cancel))
             {
                 return false;
             }
@@ -42,12 +47,12 @@ internal sealed class InterruptedCreation(StateDirectory state, RootKey root)
         }
     }
 
-    // Every commit replaces the head. So the comparisons fail if anybody has written since the records were read.
+    // Deletes the records, unless anybody has written since they were read: every commit replaces the head among them.
     private static async Task<Revision> DeleteAsync(IStore store, IReadOnlyList<StoredRecord> records, CancellationToken cancel)
     {
         var unchanged = records.Select(record => new StoreCompare(record.Path, record.Modified));
         var deletions = records.Select(record => StoreOperation.Delete(record.Path));
-        var outcome = await store.CommitAsync(new([.. unchanged], [.. deletions]), cancel);
+        var outcome = await store.CommitAsync(new StoreTransaction([.. unchanged], [.. deletions]), cancel);
         return outcome.Status == CommitStatus.Committed
             ? outcome.Revision
             : throw new StoreAwayException("the store did not confirm that the records of an interrupted creation are deleted. Try again");

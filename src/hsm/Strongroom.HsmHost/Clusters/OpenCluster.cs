@@ -108,8 +108,8 @@ internal sealed class OpenCluster(
     }
 
     /// <summary>
-    /// The first HSM writes its own member record and the data that all HSMs of the cluster share. A start with a store that lacks these
-    /// records does the same. Later starts write only a changed address.
+    /// Writes this HSM's member record and the cluster's certificate if the store lacks them, and otherwise updates this
+    /// HSM's address. Then it takes over the members and the certificate from the store.
     /// </summary>
     public async Task FindOwnPlaceAsync()
     {

@@ -12,6 +12,7 @@ internal sealed class PendingEvents(StateDirectory state, RootKey root)
 {
     private const string Item = "events.sealed";
 
+    /// <summary>Stores events until the audit log is open. An identical event is stored only once.</summary>
     public void Add(AuditOperation operation, IEnumerable<string> texts)
     {
         var lines = Read().Union(texts.Select(text => $"{operation} {text}"));
@@ -20,11 +21,12 @@ internal sealed class PendingEvents(StateDirectory state, RootKey root)
 
     public async Task LogAsync(Module module)
     {
-        foreach (var parts in Read().Select(line => line.Split(' ', 2)))
+        foreach (var operationAndText in Read().Select(line => line.Split(' ', 2)))
         {
-            // A line is "operation text". Logins are failures, because none succeeds while the cluster is closed.
-            var operation = Enum.Parse<AuditOperation>(parts[0]);
-            await (operation == AuditOperation.Login ? module.Audit.RecordWrongPasswordAsync(parts[1]) : module.Audit.RecordAsync(operation, parts[1]));
+            // A line is "operation text". A pending login is always a failed one, because the cluster was closed.
+            var operation = Enum.Parse<AuditOperation>(operationAndText[0]);
+            var text = operationAndText[1];
+            await (operation == AuditOperation.Login ? module.Audit.RecordWrongPasswordAsync(text) : module.Audit.RecordAsync(operation, text));
         }
 
         state.Remove(Item);

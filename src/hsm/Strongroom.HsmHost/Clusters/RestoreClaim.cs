@@ -29,7 +29,8 @@ internal sealed class RestoreClaim(string hsm, string file)
             return File.Exists(file) && await File.ReadAllTextAsync(file, cancel) == head.Modified.ToString();
         }
 
-        await CommitAsync(store, new([new(Path, Revision.None), new(Head.Path, Revision.None)], [StoreOperation.Put(Path, ownId)]), cancel);
+        StoreCompare[] isEmpty = [new(Path, Revision.None), new(Head.Path, Revision.None)];
+        await CommitAsync(store, new StoreTransaction(isEmpty, [StoreOperation.Put(Path, ownId)]), cancel);
         return true;
     }
 
@@ -39,10 +40,11 @@ internal sealed class RestoreClaim(string hsm, string file)
         if (await FindAsync(store, Path, cancel) is { } claim && await FindAsync(store, Head.Path, cancel) is { } head)
         {
             StateFile.Write(file, Encoding.UTF8.GetBytes(head.Modified.ToString()));
-            await CommitAsync(store, new([new(Path, claim.Modified)], [StoreOperation.Delete(Path)]), cancel);
+            await CommitAsync(store, new StoreTransaction([new StoreCompare(Path, claim.Modified)], [StoreOperation.Delete(Path)]), cancel);
         }
     }
 
+    // Returns the record at exactly this path, or null. The store reads by prefix, so the path is compared.
     private static async Task<StoredRecord?> FindAsync(IStore store, string path, CancellationToken cancel) =>
         (await store.ReadAsync(new(path, Limit: 1), cancel)).Records is [var first] && first.Path == path ? first : null;
 

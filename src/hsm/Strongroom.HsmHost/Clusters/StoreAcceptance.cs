@@ -30,8 +30,8 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
     public void SkipEpochs(ulong last) => state.WriteText(SkippedItem, Math.Max(last, LastSkippedEpoch).ToString(CultureInfo.InvariantCulture));
 
     /// <summary>
-    /// Checks whether enough admins accept the store. Their records are in this store, although the anchor does not match it. Nothing is
-    /// written.
+    /// Checks whether enough admins accept the store, and writes nothing. Their credentials are checked against the
+    /// users in that same store, although the anchor does not match it.
     /// </summary>
     public async Task<Outcome> ProveAdminsAsync(
         Acceptance asked,
@@ -80,8 +80,8 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
         try
         {
             var reader = new CborReader(item.Span.ToArray(), CborConformanceMode.Canonical);
-            var fields = reader.ReadStartArray();
-            return new(Acceptance.Parse(reader.ReadByteString()), reader.ReadTextString(), fields > 2 && reader.ReadBoolean());
+            var hasWaiver = reader.ReadStartArray() > 2; // An older format lacks that field.
+            return new Decision(Acceptance.Parse(reader.ReadByteString()), reader.ReadTextString(), hasWaiver && reader.ReadBoolean());
         }
         catch (Exception e) when (e is FormatException or CborContentException or InvalidOperationException)
         {
