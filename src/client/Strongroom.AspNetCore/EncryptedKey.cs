@@ -17,7 +17,8 @@ internal sealed record EncryptedKey(string Label, ulong? Handle, string Cipherte
     private static readonly byte[] Purpose = "strongroom data protection 1"u8.ToArray();
 
     /// <summary>Returns null if the key is not encrypted, or if another provider has encrypted it.</summary>
-    public static EncryptedKey? In(XElement key) => key.Descendants(ElementName).Where(one => one.Attribute("label") is not null).Select(Read).FirstOrDefault();
+    public static EncryptedKey? In(XElement key) =>
+        key.Descendants(ElementName).Where(element => element.Attribute("label") is not null).Select(Read).FirstOrDefault();
 
     public static EncryptedKey Read(XElement element)
     {
@@ -68,7 +69,7 @@ internal sealed record EncryptedKey(string Label, ulong? Handle, string Cipherte
         );
     }
 
-    /// <summary>Returns the AES key that decrypts the secret. See <see cref="Open"/>.</summary>
+    /// <summary>Finds the AES key by decrypting the secret with <see cref="Open"/>.</summary>
     public HsmAesGcm FindKey(ProtectionCalls calls)
     {
         var (key, plaintext) = Open(calls);

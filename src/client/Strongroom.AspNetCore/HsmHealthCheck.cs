@@ -24,12 +24,10 @@ internal sealed class HsmHealthCheck(IServiceProvider services) : IHealthCheck
         }
         catch (Exception failed) when (!cancellationToken.IsCancellationRequested)
         {
-            return failed is OperationCanceledException
-                ? new(
-                    context.Registration.FailureStatus,
-                    $"The check has waited {AnswerWithin.TotalSeconds} s for an HSM, the password or the stored keys. The log of Strongroom.Client has the cause."
-                )
-                : new(context.Registration.FailureStatus, failed.Message, failed);
+            var status = context.Registration.FailureStatus;
+            var timeoutMessage =
+                $"The check has waited {AnswerWithin.TotalSeconds} s for an HSM, the password or the stored keys. The log of Strongroom.Client has the cause.";
+            return failed is OperationCanceledException ? new(status, timeoutMessage) : new(status, failed.Message, failed);
         }
     }
 

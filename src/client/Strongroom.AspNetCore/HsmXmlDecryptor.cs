@@ -15,7 +15,8 @@ public sealed class HsmXmlDecryptor(IServiceProvider services) : IXmlDecryptor
     public XElement Decrypt(XElement encryptedElement)
     {
         ArgumentNullException.ThrowIfNull(encryptedElement);
-        var (_, plaintext) = EncryptedKey.Read(encryptedElement).Open(services.GetService<ProtectionCalls>() ?? new(services));
+        var storedKey = EncryptedKey.Read(encryptedElement);
+        var (_, plaintext) = storedKey.Open(services.GetService<ProtectionCalls>() ?? new ProtectionCalls(services));
         using var clearedOnExit = new ClearedBytes(plaintext);
         return XElement.Load(new MemoryStream(plaintext));
     }

@@ -47,7 +47,7 @@ internal sealed class KeyRingWatch : IDisposable
                 }
 
                 // ASP.NET uses the old keys until one call has started a refresh and a later one has taken its result.
-                // This loop makes these calls, so that they are not the requests with a cookie of the new key.
+                // This loop makes both calls, so that no request with a cookie of the new key fails.
                 services.GetRequiredService<IKeyRingProvider>().GetCurrentKeyRing();
             }
             catch (Exception)

@@ -15,9 +15,9 @@ internal sealed class ProtectionCalls(IServiceProvider services)
 
     private volatile Outage? _outage;
 
-    /// <summary>Blocks without needing a thread of the pool.</summary>
+    /// <summary>Starts a call to the HSMs and blocks until it ends, without needing a thread of the pool.</summary>
     /// <exception cref="HsmKeyUnavailableException">No HSM serves, or the user can't log in.</exception>
-    public T Run<T>(Func<HsmKeyStore, CancellationToken, Task<T>> begin)
+    public T Run<T>(Func<HsmKeyStore, CancellationToken, Task<T>> startCall)
     {
         var keys = services.GetRequiredService<HsmKeyStore>();
         RequireNoOutage(keys);
@@ -25,7 +25,7 @@ internal sealed class ProtectionCalls(IServiceProvider services)
         try
         {
             // Wait here instead of using CancelAfter, whose timer would need a thread of the pool.
-            var call = begin(keys, deadline.Token);
+            var call = startCall(keys, deadline.Token);
             if (Task.WaitAny([call], AnswerWithin) < 0)
             {
                 deadline.Cancel();

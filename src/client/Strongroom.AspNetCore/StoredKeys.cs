@@ -37,8 +37,12 @@ internal sealed class StoredKeys(IServiceProvider services, ProtectionCalls call
     /// <summary>Logs one warning for each unencrypted key that is in use.</summary>
     public void WarnAboutNew(IKey[] keys)
     {
-        var areAllChecked = keys.All(key => _checkedKeys.ContainsKey(key.KeyId));
-        foreach (var entry in areAllChecked ? [] : Read(keys))
+        if (keys.All(key => _checkedKeys.ContainsKey(key.KeyId)))
+        {
+            return;
+        }
+
+        foreach (var entry in Read(keys))
         {
             if (_checkedKeys.TryAdd(entry.Key.KeyId, true) && WarningAbout(entry) is { } warning)
             {

@@ -37,7 +37,7 @@ public sealed class StrongroomOptions
 
     internal void Bind(IConfiguration? configuration)
     {
-        var settings = new Dictionary<string, Action<string>>(StringComparer.OrdinalIgnoreCase)
+        var setters = new Dictionary<string, Action<string>>(StringComparer.OrdinalIgnoreCase)
         {
             [nameof(ConfigurationFile)] = value => ConfigurationFile = value,
             [nameof(Cluster)] = value => Cluster = value,
@@ -47,11 +47,11 @@ public sealed class StrongroomOptions
         };
         foreach (var setting in configuration?.GetSection(Section).GetChildren() ?? [])
         {
-            var set = settings.GetValueOrDefault(setting.Key)
-                ?? throw new InvalidOperationException($"Unknown setting {setting.Path}. Known settings: {string.Join(", ", settings.Keys)}.");
+            var setter = setters.GetValueOrDefault(setting.Key)
+                ?? throw new InvalidOperationException($"Unknown setting {setting.Path}. Known settings: {string.Join(", ", setters.Keys)}.");
             if (setting.Value is { Length: > 0 } value)
             {
-                set(value);
+                setter(value);
             }
         }
     }

@@ -28,7 +28,8 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
                 .OrderBy(gap => gap.Until),
         ];
 
-    /// <summary>Returns the gaps that matter to the result of <see cref="ReadNewestAsync"/>. If it has enough events, an earlier gap changes nothing.</summary>
+    /// <summary>Returns the gaps that could hide events from a result of <see cref="ReadNewestAsync"/>.</summary>
+    /// <remarks>If the result has enough events, an older gap changes nothing.</remarks>
     public IReadOnlyList<LogGap> GapsAmong(IReadOnlyList<AuditEntry> newest, int count) =>
         [.. Gaps.Where(gap => newest.Count < count || newest.Any(entry => entry.Event.Time <= gap.Until))];
 
@@ -65,7 +66,7 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
         EventOrder.MergeAsync(BeginSearches(filter, firstOf).Select(search => search.OldestAsync(cancel)), cancel);
 
     /// <summary>Returns the newest matching events, oldest first.</summary>
-    /// <param name="takes">A further condition.</param>
+    /// <param name="takes">A condition that events must meet in addition to the filter.</param>
     /// <param name="firstOf">As for <see cref="ReadAsync"/>.</param>
     public async Task<List<AuditEntry>> ReadNewestAsync(
         EntryFilter filter,

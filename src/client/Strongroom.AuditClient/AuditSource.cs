@@ -18,8 +18,7 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     /// <summary>Returns the segments of the log, its newest signed head, and the HSM's certificates.</summary>
     public Task<ListAuditReply> ListAsync(CancellationToken cancel) => client.ListAuditAsync(cancel);
 
-    /// <summary>Copies a segment, as far as it is written, into a file that has no name.</summary>
-    /// <returns>The file, positioned at its start.</returns>
+    /// <summary>Downloads the written part of a segment into a temporary file, and rewinds that file.</summary>
     public async Task<FileStream> FetchAsync(WireAuditSegment segment, CancellationToken cancel)
     {
         var file = NamelessFile();
@@ -77,7 +76,7 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
 
     /// <summary>Returns the segments that may contain entries from the given number and time on.</summary>
     public static IEnumerable<WireAuditSegment> Wanted(WireAuditSegment[] segments, ulong first, DateTimeOffset? since) =>
-        segments.Where((_, i) => !EndsBefore(segments, i, first, since));
+        segments.Where((_, i) => i == segments.Length - 1 || !EndsBefore(next: segments[i + 1], first, since));
 
     public async ValueTask<AuditPart?> ReadAsync(uint segment, long offset, CancellationToken cancel)
     {
@@ -132,15 +131,7 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
         } while (part.Data.Length > 0);
     }
 
-    // Whether the next segment begins before the requested entries. Then this segment can be skipped.
-    private static bool EndsBefore(WireAuditSegment[] segments, int index, ulong first, DateTimeOffset? since)
-    {
-        if (index + 1 >= segments.Length)
-        {
-            return false;
-        }
-
-        var next = segments[index + 1];
-        return next.FirstSequence <= first || (since is { } time && AuditTime.FromMicroseconds((long)next.Opened) <= time);
-    }
+    // Whether a segment ends before the wanted entries. Only the start of the next segment shows this.
+    private static bool EndsBefore(WireAuditSegment next, ulong first, DateTimeOffset? since) =>
+        next.FirstSequence <= first || (since is { } time && AuditTime.FromMicroseconds((long)next.Opened) <= time);
 }

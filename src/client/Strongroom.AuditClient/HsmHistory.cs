@@ -29,7 +29,7 @@ public sealed record HsmHistory(string Hsm)
             {
                 // FirstSequence is 0 if the segment is damaged.
                 (ulong, DateTimeOffset)? start = listed.FirstSequence == 0 ? null : (listed.FirstSequence, AuditTime.FromMicroseconds((long)listed.Opened));
-                segments.Add(new(hsm, (uint)listed.Number, (to, _, stop) => history.CopyAsync(source, listed, to, stop)) { Start = start });
+                segments.Add(new SegmentCopy(hsm, (uint)listed.Number, (to, _, stop) => history.CopyAsync(source, listed, to, stop)) { Start = start });
             }
         }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)

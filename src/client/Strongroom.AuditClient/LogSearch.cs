@@ -9,6 +9,7 @@ namespace Strongroom.AuditClient;
 /// <param name="first">The number of the first event to return.</param>
 internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryFilter filter, ulong first)
 {
+    // The HSM's own segments come first. Archived ones are left out if they are newer than all that the HSM lists.
     private readonly LogSegments _segments = new(
         history.Segments.Concat(
             archive.Segments.Where(copy => copy.Hsm == history.Hsm && (history.Segments.Count == 0 || copy.Number <= history.Segments[^1].Number))
@@ -80,8 +81,9 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
                 }
             }
 
-            // An earlier export has only the beginning of the segment that was open then.
             var isIntact = !scan.IsBroken && _segments.Failure is null;
+
+            // An earlier export has only the beginning of the segment that was open then.
             isEarlyExport = archive.Unreachable is not null && copy.Start is null && isIntact;
             var isOpenInHsm = history.Segments is [.., var open] && copy == open;
             isWhole = scan.IsClosed || (isOpenInHsm && isIntact);
@@ -113,7 +115,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
             return;
         }
 
-        // A crash leaves a segment without its end, but the next one continues the numbers of the events.
+        // A crash leaves a segment unclosed. Nothing is missing if the next segment continues the event numbers.
         var failure = _segments.Failure;
         var gapStart = last is null ? await _segments.StartAsync(index, cancel) : (last.Sequence + 1, last.Time);
         var nextStart = await _segments.StartAsync(index + 1, cancel);

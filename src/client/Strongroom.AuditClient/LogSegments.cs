@@ -23,13 +23,13 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
     public SegmentCopy[] this[int index] => _segments[index];
 
     /// <summary>Returns the indexes of the segments that can have wanted events, or can report their loss.</summary>
-    public async Task<int[]> SelectAsync(ulong first, DateTimeOffset? since, DateTimeOffset? until, DateTimeOffset? left, CancellationToken cancel)
+    public async Task<int[]> SelectAsync(ulong firstSequence, DateTimeOffset? since, DateTimeOffset? until, DateTimeOffset? hsmLeftAt, CancellationToken cancel)
     {
         // The HSM lists when its segments start. Reading an archived segment's start costs a download, so skip the
         // archived ("unlisted") segments if they ended before the period.
         var unlistedCount = _segments.TakeWhile(segment => segment[0].Start is null).Count();
-        var endOfUnlisted = ListedStart(unlistedCount)?.Time ?? left;
-        var firstIndex = first == 0 ? 0 : await FindSegmentWithAsync(first, cancel);
+        var endOfUnlisted = ListedStart(unlistedCount)?.Time ?? hsmLeftAt;
+        var firstIndex = firstSequence == 0 ? 0 : await FindSegmentWithAsync(firstSequence, cancel);
         if (since - endOfUnlisted > ClockMargin)
         {
             firstIndex = Math.Max(firstIndex, Math.Min(unlistedCount, Count - 1));
@@ -61,14 +61,12 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
     /// <summary>Returns the number of a segment's first event, and when it was opened. Null if no copy can be read.</summary>
     public async Task<(ulong Sequence, DateTimeOffset Time)?> StartAsync(int index, CancellationToken cancel)
     {
-        if (_starts.TryGetValue(index, out var start))
+        if (!_starts.ContainsKey(index))
         {
-            return start;
+            _starts[index] = ListedStart(index) ?? await ReadStartAsync(index, cancel);
         }
 
-        start = ListedStart(index) ?? await ReadStartAsync(index, cancel);
-        _starts[index] = start;
-        return start;
+        return _starts[index];
     }
 
     /// <summary>Downloads a copy. After an error, <see cref="Failure"/> is set and the copy is incomplete.</summary>

@@ -11,17 +11,17 @@ public static class NewestEntries
     public static async Task<IReadOnlyList<AuditEntry>> FindAsync<T>(
         IReadOnlyList<T> segments,
         Func<T, IAsyncEnumerable<AuditEntry>> read,
-        Func<AuditEntry, bool> takes,
+        Func<AuditEntry, bool> isMatch,
         int count
     )
     {
-        var found = new List<AuditEntry>();
-        for (var i = segments.Count - 1; i >= 0 && found.Count < count; i--)
+        var newest = new List<AuditEntry>();
+        for (var i = segments.Count - 1; i >= 0 && newest.Count < count; i--)
         {
-            var newestOfSegment = await read(segments[i]).Where(takes).TakeLast(count - found.Count).ToListAsync();
-            found.InsertRange(0, newestOfSegment);
+            var newestOfSegment = await read(segments[i]).Where(isMatch).TakeLast(count - newest.Count).ToListAsync();
+            newest.InsertRange(0, newestOfSegment);
         }
 
-        return found;
+        return newest;
     }
 }

@@ -25,8 +25,8 @@ public sealed record ApprovalRequest(string Cluster, string Hsm, QuorumService S
     /// <summary>Role of the user that the operation changes; null if it changes something else.</summary>
     public Role? TargetRole { get; private init; }
 
-    /// <summary>Reads approval data.</summary>
-    /// <exception cref="InvalidDataException">They are not from an HSM of Strongroom, or from one of a later release.</exception>
+    /// <summary>Parses the approval data of a quorum token.</summary>
+    /// <exception cref="InvalidDataException">The data is not from Strongroom, or is from a later release.</exception>
     public static ApprovalRequest Read(ReadOnlyMemory<byte> approvalData)
     {
         try
@@ -48,7 +48,7 @@ public sealed record ApprovalRequest(string Cluster, string Hsm, QuorumService S
                 reader.ReadTextString(),
                 reader.ReadUInt64()
             );
-            _ = reader.ReadByteString(); // makes each token different
+            _ = reader.ReadByteString(); // Skips the bytes that make each token unique.
             if (format == FormatWithOperation)
             {
                 request = request with { Operation = (ApprovedOperation)reader.ReadInt32(), Target = reader.ReadTextString() };

@@ -24,8 +24,8 @@ public static class ClientCertificateFile
     }
 
     /// <summary>If a certificate came from <see cref="Read"/>, returns what its files contain now. Any other certificate is returned unchanged.</summary>
-    internal static SslStreamCertificateContext? ReadAgain(SslStreamCertificateContext? first) =>
-        first is not null && Sources.TryGetValue(first, out var files) ? files.ReadAgain() : first;
+    internal static SslStreamCertificateContext? ReadAgain(SslStreamCertificateContext? certificate) =>
+        certificate is not null && Sources.TryGetValue(certificate, out var files) ? files.ReadAgain() : certificate;
 
     private static SslStreamCertificateContext Parse(string certificates, string key)
     {

@@ -21,6 +21,8 @@ internal static class ClusterConfigurationFile
     {
         var (options, hasLearnedFile) = Read(path, cluster, entry => (ReadOptions(entry), entry["learned_file"] is not null));
         var fullPath = Path.GetFullPath(path);
+
+        // Prefer the keys and addresses that clients have learned from the cluster since the file was written.
         if (hasLearnedFile && options.ClusterId is { } id && FollowedCluster.Find(path, id) is { } followed)
         {
             return options with { Trust = followed.Trust, Hsms = Resolve(followed.Read().Hsms) };
@@ -32,10 +34,10 @@ internal static class ClusterConfigurationFile
 
     public static T Read<T>(string path, string? cluster, Func<JsonNode, T> read) => Parse(path, root => read(SelectCluster(root, path, cluster)));
 
-    public static DnsEndPoint[] ReadAddresses(JsonNode hsms, string host)
+    public static DnsEndPoint[] ReadAddresses(JsonNode hsms, string hostMember)
     {
         var enabled = hsms.AsArray().Where(hsm => (bool?)hsm!["enable"] ?? true);
-        return [.. enabled.Select(hsm => new DnsEndPoint(Text(hsm!, host)!, Port(hsm!["port"])))];
+        return [.. enabled.Select(hsm => new DnsEndPoint(Text(hsm!, hostMember)!, Port(hsm!["port"])))];
     }
 
     /// <exception cref="InvalidDataException">The file does not have the content that <paramref name="read"/> expects.</exception>
@@ -78,9 +80,9 @@ internal static class ClusterConfigurationFile
     {
         var cluster = entry["cluster"] ?? entry;
         var caMember = entry["cluster"] is null ? "ca_file" : "hsm_ca_file";
-        return Text(cluster, "cluster_key_sha256") is { } key
-            ? ClusterTrust.FromFile(Text(cluster, caMember)!, key, Text(cluster, "next_cluster_key_sha256"))
-            : ClusterTrust.FromFile(Text(cluster, caMember)!, clusterKeySha256: null);
+        var key = Text(cluster, "cluster_key_sha256");
+        var caFile = Text(cluster, caMember)!;
+        return key is null ? ClusterTrust.FromFile(caFile, key) : ClusterTrust.FromFile(caFile, key, Text(cluster, "next_cluster_key_sha256"));
     }
 
     private static HsmClientOptions ReadOptions(JsonNode entry)

@@ -57,7 +57,7 @@ public sealed class ClusterFacts
         return new(learned.Key, nextKey, hsms);
     }
 
-    /// <summary>Returns the facts that an HSM announces. Host names and addresses behind NAT are kept.</summary>
+    /// <summary>Returns the facts in an HSM's reply. Keeps the old addresses if they use host names or NAT.</summary>
     internal ClusterFacts After(GetClusterTrustReply reply, IPEndPoint asked)
     {
         var listed = Array.ConvertAll(reply.Hsms, hsm => new DnsEndPoint(hsm.Address, (int)hsm.Port));

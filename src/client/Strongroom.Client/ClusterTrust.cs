@@ -119,7 +119,7 @@ public sealed class ClusterTrust
         return _file is null ? this : new(_file.ReadAgain(), _keySha256!, _nextKeySha256) { _ignoresDates = _ignoresDates };
     }
 
-    /// <summary>Trusts only the customer's CA.</summary>
+    /// <summary>Returns a policy that trusts only the customer's CA.</summary>
     internal X509ChainPolicy ChainPolicy()
     {
         var policy = new X509ChainPolicy
@@ -140,8 +140,7 @@ public sealed class ClusterTrust
         return policy;
     }
 
-    /// <summary>Checks the certificate that a server presented.</summary>
-    /// <returns>The reason for the refusal, or null if the server belongs to the cluster.</returns>
+    /// <summary>Returns why a server's certificate is refused, or null if the server belongs to the cluster.</summary>
     internal string? Refuse(X509Certificate2? certificate)
     {
         if (certificate is null)

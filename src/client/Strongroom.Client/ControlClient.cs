@@ -30,7 +30,7 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task<DescribeHsmReply> DescribeAsync(CancellationToken cancel = default) =>
         CallAsync<DescribeHsmRequest, DescribeHsmReply>(new(), cancel, DescribeWithin);
 
-    /// <summary>Returns the state as typed facts. See GetHsmReport in docs/reference/protocol.md.</summary>
+    /// <summary>Returns the HSM's state as structured data. See GetHsmReport in docs/reference/protocol.md.</summary>
     public Task<GetHsmReportReply> GetReportAsync(CancellationToken cancel = default) =>
         CallAsync<GetHsmReportRequest, GetHsmReportReply>(new(), cancel, DescribeWithin);
 
@@ -200,7 +200,8 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task<ReadSharedRecordsReply> ReadSharedRecordsAsync(ulong known, string after, CancellationToken cancel = default) =>
         CallAsync<ReadSharedRecordsRequest, ReadSharedRecordsReply>(new(known, after), cancel, DescribeWithin);
 
-    /// <summary>Writes a shared setting if the settings have this version. Returns the new version, or 0.</summary>
+    /// <summary>Writes a shared setting if the settings still have this version.</summary>
+    /// <returns>The new version, or 0 if the settings have another version and nothing was written.</returns>
     public async Task<ulong> WriteSharedRecordAsync(ulong version, WireSharedRecord record, CancellationToken cancel = default) =>
         (await CallAsync<WriteSharedRecordRequest, WriteSharedRecordReply>(new(version, record), cancel).ConfigureAwait(false)).Version;
 
@@ -228,7 +229,7 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task<BackupCopyReply> BackupCopyAsync(BackupCopyRequest request, CancellationToken cancel = default) =>
         CallAsync<BackupCopyRequest, BackupCopyReply>(request, cancel, BackupWithin);
 
-    /// <summary>Makes a restored cluster continue with an epoch after the last one of its other backups.</summary>
+    /// <summary>Makes a restored cluster skip the epochs that other backups use, up to this one.</summary>
     public Task SkipEpochsAsync(ulong last, CancellationToken cancel = default) => CallAsync<SkipEpochsRequest, SkipEpochsReply>(new(last), cancel);
 
     /// <summary>Makes the HSM restart into the installed program without being sealed.</summary>
@@ -242,14 +243,15 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <summary>Makes the HSM check the approvals of a job, and do its part.</summary>
     public Task RunJobAsync(RunJobRequest request, CancellationToken cancel = default) => CallAsync<RunJobRequest, RunJobReply>(request, cancel);
 
-    /// <summary>Returns the request for these operations. Returns null if there is none and <paramref name="request"/> does not ask to create it.</summary>
+    /// <summary>Finds or creates the approval request for some operations.</summary>
+    /// <returns>Null if there is none and <paramref name="request"/> does not ask to create it.</returns>
     public async Task<WirePendingRequest?> OpenRequestAsync(OpenRequestRequest request, CancellationToken cancel = default)
     {
         var reply = await CallAsync<OpenRequestRequest, OpenRequestReply>(request, cancel).ConfigureAwait(false);
         return reply.Requests is [var found] ? found : null;
     }
 
-    /// <summary>Checks passwords, and permits nothing. See CheckAdmins in docs/reference/protocol.md.</summary>
+    /// <summary>Only checks admins' passwords. See CheckAdmins in docs/reference/protocol.md.</summary>
     public Task CheckAdminsAsync(WireAdminWord[] words, string copy, CancellationToken cancel = default) =>
         CallAsync<CheckAdminsRequest, CheckAdminsReply>(new(words, copy), cancel);
 
@@ -257,18 +259,18 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task ApproveWithPasswordsAsync(string id, WireAdminWord[] words, string answer, CancellationToken cancel = default) =>
         CallAsync<ApproveWithPasswordsRequest, ApproveWithPasswordsReply>(new(id, words, answer), cancel);
 
-    /// <summary>Adds a mark to the cluster's chain for a trail, and returns the signed value.</summary>
+    /// <summary>Has the HSM record and sign a checkpoint of a trail.</summary>
     public Task<AnchorTrailReply> AnchorTrailAsync(AnchorTrailRequest request, CancellationToken cancel = default) =>
         CallAsync<AnchorTrailRequest, AnchorTrailReply>(request, cancel);
 
-    /// <summary>Lists the newest mark of each trail.</summary>
+    /// <summary>Lists the newest signed checkpoint of each trail.</summary>
     public Task<ListTrailsReply> ListTrailsAsync(CancellationToken cancel = default) => CallAsync<ListTrailsRequest, ListTrailsReply>(new(), cancel);
 
     /// <summary>Returns the times at which the former HSMs left the cluster.</summary>
     public Task<ListDeparturesReply> ListDeparturesAsync(CancellationToken cancel = default) =>
         CallAsync<ListDeparturesRequest, ListDeparturesReply>(new(), cancel);
 
-    /// <summary>Checks the result of <see cref="HsmClient.SignReading"/>.</summary>
+    /// <summary>Asks whether the login behind a <see cref="HsmClient.SignReading"/> may read the logs.</summary>
     public Task<PermitReadingReply> PermitReadingAsync(PermitReadingRequest request, CancellationToken cancel = default) =>
         CallAsync<PermitReadingRequest, PermitReadingReply>(request, cancel);
 

@@ -43,10 +43,12 @@ public sealed class FollowedCluster
     /// <param name="configuration">The path of the PKCS#11 library's configuration.</param>
     /// <param name="cluster">The cluster's id.</param>
     /// <exception cref="InvalidDataException">The file is not valid, or lacks the cluster.</exception>
-    public static FollowedCluster? Find(string configuration, string cluster) =>
-        ClusterConfigurationFile.Read(configuration, cluster, ReadStored) is { LearnedFile: not null } stored
-            ? Instances.GetOrAdd((Path.GetFullPath(configuration), cluster), key => new(key.Configuration, key.Cluster, stored))
-            : null;
+    public static FollowedCluster? Find(string configuration, string cluster)
+    {
+        var stored = ClusterConfigurationFile.Read(configuration, cluster, ReadStored);
+        var fullPath = Path.GetFullPath(configuration);
+        return stored?.LearnedFile is null ? null : Instances.GetOrAdd((fullPath, cluster), _ => new(fullPath, cluster, stored));
+    }
 
     /// <summary>Returns the configured facts with the learned changes. It reads the files again, because other programs change them.</summary>
     public ClusterFacts Read()
@@ -132,7 +134,7 @@ public sealed class FollowedCluster
         return mode.HasFlag(UnixFileMode.StickyBit) ? UnixFileMode.None : mode & inherited;
     }
 
-    // A client that follows the cluster recognises it only by its key, so it needs one.
+    // Returns null if no cluster key is configured, because a following client recognises the cluster only by its key.
     private static Stored? ReadStored(JsonNode entry)
     {
         if (entry["cluster_key_sha256"] is null)
@@ -146,7 +148,7 @@ public sealed class FollowedCluster
             : new(LearnedFile: null, configured, configured);
     }
 
-    // Without a usable file, the configuration applies. The next change replaces such a file.
+    // Returns the configured facts, updated from the learned file. An unusable file is ignored, and replaced later.
     private static ClusterFacts ReadLearned(string file, ClusterFacts configured)
     {
         try

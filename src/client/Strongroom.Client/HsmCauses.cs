@@ -42,13 +42,13 @@ public static partial class HsmCauses
             return (parts[0], parts.ElementAtOrDefault(1));
         }
 
-        var sentence = Array.Find(CloudHsmSentences, known => cause.StartsWith(known, StringComparison.Ordinal));
-        if (sentence is null || sentence.Length == cause.Length)
+        var headline = Array.Find(CloudHsmSentences, known => cause.StartsWith(known, StringComparison.Ordinal));
+        if (headline is null || headline.Length == cause.Length)
         {
             return (cause, null);
         }
 
-        return (sentence, cause[sentence.Length..].TrimStart());
+        return (headline, cause[headline.Length..].TrimStart());
     }
 
     internal static RefusalReason ReasonOf(string cause)
@@ -59,6 +59,7 @@ public static partial class HsmCauses
             return RefusalReason.SecondFactorMissing;
         }
 
+        // "now waits" means that this refusal has only just opened the request.
         if (PendingRequest().Match(cause) is { Success: true } request && !request.Groups["now"].Success)
         {
             return RefusalReason.ApprovalPending;

@@ -8,7 +8,8 @@ public sealed partial class HsmClient
         var segments = new List<WireAuditSegment>();
         while (true)
         {
-            var page = await CallAsync<ListAuditRequest, ListAuditReply>(new(segments.Count == 0 ? 0 : segments[^1].Number), cancel).InContext();
+            var after = segments.Count == 0 ? 0 : segments[^1].Number;
+            var page = await CallAsync<ListAuditRequest, ListAuditReply>(new(after), cancel).InContext();
             segments.AddRange(page.Segments);
             if (!page.More || page.Segments.Length == 0)
             {

@@ -31,7 +31,8 @@ public sealed partial class HsmClient
         var users = new List<WireUser>();
         while (true)
         {
-            var page = await CallAsync<ListUsersRequest, ListUsersReply>(new(users.Count == 0 ? "" : users[^1].Name), cancel).InContext();
+            var after = users.Count == 0 ? "" : users[^1].Name;
+            var page = await CallAsync<ListUsersRequest, ListUsersReply>(new(after), cancel).InContext();
             users.AddRange(page.Users);
             if (!page.More || page.Users.Length == 0)
             {
@@ -49,11 +50,11 @@ public sealed partial class HsmClient
         CallAsync<DeleteUserRequest, DeleteUserReply>(new(name, (ulong)role), cancel);
 
     /// <summary>Deletes a crypto-user and gives its keys and other objects to another one.</summary>
-    /// <returns>how many objects the new owner got</returns>
+    /// <returns>The number of objects that the new owner received.</returns>
     public async Task<long> DeleteUserAsync(string name, string newOwner, CancellationToken cancel = default) =>
         (long)(await CallAsync<DeleteKeyOwnerRequest, DeleteKeyOwnerReply>(new(name, newOwner), cancel).InContext()).Objects;
 
-    /// <summary>A challenge for the key that a user shall have as second factor: 32 bytes, which the key signs as a digest.</summary>
+    /// <summary>Starts to register a second factor. Its key must sign the returned 32 bytes as a digest.</summary>
     public async Task<ReadOnlyMemory<byte>> BeginMfaRegistrationAsync(string name, Role role, CancellationToken cancel = default) =>
         (await CallAsync<BeginMfaRegistrationRequest, BeginMfaRegistrationReply>(new(name, (ulong)role), cancel).InContext()).Challenge;
 

@@ -23,21 +23,20 @@ public sealed partial class HsmClient
         await CallAsync<LoginRequest, LoginReply>(new((ulong)role, pin), cancel).InContext();
     }
 
-    /// <summary>Logs a crypto user in. The HSMs count a wrong password only once for each number, however often it is sent.</summary>
-    /// <param name="number">From <see cref="NextCreation"/>.</param>
-    internal async Task LoginAsync(string user, ReadOnlyMemory<byte> password, ulong number)
+    /// <summary>Logs a crypto user in. The HSMs count a wrong password only once for each request id.</summary>
+    internal async Task LoginAsync(string user, ReadOnlyMemory<byte> password, ulong requestId)
     {
         var pin = PinOf(user, password);
         using var clearedOnExit = new ClearedBytes(pin);
         try
         {
             var type = IsOfKeyStore ? UserType.UnattendedUser : UserType.User;
-            await SendAsync<LoginRequest, LoginReply>(new((ulong)type, pin), CancellationToken.None, number).InContext();
+            await SendAsync<LoginRequest, LoginReply>(new((ulong)type, pin), CancellationToken.None, requestId).InContext();
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserTypeInvalid)
         {
             // HSMs before 0.8.0 don't know UnattendedUser, for which a wrong password of all replicas counts once.
-            await SendAsync<LoginRequest, LoginReply>(new((ulong)UserType.User, pin), CancellationToken.None, number).InContext();
+            await SendAsync<LoginRequest, LoginReply>(new((ulong)UserType.User, pin), CancellationToken.None, requestId).InContext();
         }
     }
 
@@ -95,7 +94,7 @@ public sealed partial class HsmClient
         catch when (Login.Number == loginNumber)
         {
             // No HSM has confirmed the logout. So each one must end the login before it gets another call.
-            Login.Change(ticket: null, at: null);
+            Login.Change(ticket: null, visit: null);
             throw;
         }
     }

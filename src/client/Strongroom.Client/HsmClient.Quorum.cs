@@ -26,17 +26,13 @@ public sealed partial class HsmClient
     /// <param name="target">The name of the user, KMS server or cluster that it changes.</param>
     /// <param name="role">The role of that user. Null if the target is not a user.</param>
     /// <returns>The approval data. Approvers sign its SHA-256.</returns>
-    public async Task<ReadOnlyMemory<byte>> GenerateQuorumTokenAsync(
-        ApprovedOperation operation,
-        string target,
-        Role? role,
-        CancellationToken cancel = default
-    ) =>
-        (
-            await CallAsync<GenerateOperationTokenRequest, GenerateOperationTokenReply>(new((ulong)operation, target, (ulong?)role), cancel).InContext()
-        ).ApprovalData;
+    public async Task<ReadOnlyMemory<byte>> GenerateQuorumTokenAsync(ApprovedOperation operation, string target, Role? role, CancellationToken cancel = default)
+    {
+        var request = new GenerateOperationTokenRequest((ulong)operation, target, (ulong?)role);
+        return (await CallAsync<GenerateOperationTokenRequest, GenerateOperationTokenReply>(request, cancel).InContext()).ApprovalData;
+    }
 
-    /// <summary>Shows the signatures of a token's approvers; the operation may then be done once, in this login.</summary>
+    /// <summary>Submits the approvers' signatures for a token. This login can then do the operation once.</summary>
     public Task ApproveQuorumTokenAsync(ReadOnlyMemory<byte> approvalData, WireApproval[] approvals, CancellationToken cancel = default) =>
         CallAsync<ApproveQuorumTokenRequest, ApproveQuorumTokenReply>(new(approvalData, approvals), cancel);
 

@@ -14,7 +14,7 @@ public sealed partial class HsmClient
     /// </summary>
     public byte[] SignStatement(ReadOnlySpan<byte> document) => _pool.Connector.InstanceKey.Sign([.. "strongroom instance statement v1\n"u8, .. document]);
 
-    /// <summary>Signs a question about the logs, so that a machine's HSM can tell its servers which login has asked.</summary>
+    /// <summary>Signs a query of the logs, so that an HSM can verify which login has sent it.</summary>
     /// <exception cref="InvalidOperationException">The instance is not logged in.</exception>
     public PermitReadingRequest SignReading(string question)
     {

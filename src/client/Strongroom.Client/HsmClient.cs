@@ -54,7 +54,7 @@ public sealed partial class HsmClient : IAsyncDisposable
     public HsmClient At(IPEndPoint hsm, TimeSpan within) =>
         new(_options with { Hsms = [hsm], FollowCluster = false, Connections = 1, ReachWithin = within, AnswerWithin = within }, this);
 
-    /// <summary>Sends any request of the protocol. The typed methods use this one.</summary>
+    /// <summary>Sends any request of the protocol. Renews the login's ticket first if that is due.</summary>
     /// <typeparam name="TRequest">The type of the request.</typeparam>
     /// <typeparam name="TReply">The type of its reply.</typeparam>
     public Task<TReply> CallAsync<TRequest, TReply>(TRequest request, CancellationToken cancel = default)
@@ -68,16 +68,16 @@ public sealed partial class HsmClient : IAsyncDisposable
     /// <summary>Closes the connections. The HSM then closes everything that the instance had open. Calls that wait for a connection fail.</summary>
     public ValueTask DisposeAsync() => _pool.DisposeAsync();
 
-    // Every catch below that neither throws nor returns sends the request again, with the same id.
-    private async Task<TReply> SendAsync<TRequest, TReply>(TRequest request, CancellationToken cancel, ulong? number = null)
+    // Sends a request until it is answered. Every catch that neither throws nor returns repeats it with the same id.
+    private async Task<TReply> SendAsync<TRequest, TReply>(TRequest request, CancellationToken cancel, ulong? requestId = null)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
         var giveUp = new Deadline(_options.ReachWithin);
-        var id = number ?? _pool.Connector.NextId();
+        var id = requestId ?? _pool.Connector.NextId();
         var isRepeated = false;
         var behindReplies = 0;
-        Deadline? catchUp = null;
+        Deadline? catchUpDeadline = null;
         while (true)
         {
             var movesBefore = _pool.Moves;
@@ -87,8 +87,8 @@ public sealed partial class HsmClient : IAsyncDisposable
             }
             catch (HsmUnreachableException e) when (e.MayHaveTakenEffect && !isRepeated && _options.TriesAgain && MayRepeat(e))
             {
-                // The answer was lost, perhaps long after the request was sent. So start the time for finding an HSM again, but only
-                // once. A creation has a number, so repeating it creates no second key.
+                // The reply was lost, perhaps after a long wait. So restart the time limit, but only once.
+                // Repeating the creation of a key is safe, because the HSM recognises the creation's number.
                 giveUp = e.InnerException is OutageException ? giveUp : new Deadline(_options.ReachWithin);
                 isRepeated = true;
             }
@@ -113,8 +113,8 @@ public sealed partial class HsmClient : IAsyncDisposable
             }
             catch (HsmBehindException e)
             {
-                catchUp ??= _options.CatchUpWithin is { } within ? new Deadline(within) : giveUp;
-                if (giveUp.IsOver || catchUp.Value.IsOver)
+                catchUpDeadline ??= _options.CatchUpWithin is { } within ? new Deadline(within) : giveUp;
+                if (giveUp.IsOver || catchUpDeadline.Value.IsOver)
                 {
                     throw new HsmUnreachableException(e.Message, mayHaveTakenEffect: isRepeated, e);
                 }

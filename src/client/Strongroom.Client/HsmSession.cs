@@ -68,16 +68,16 @@ public sealed class HsmSession : IAsyncDisposable
     /// <summary>Returns all matching handles, ascending. By label or id, the user's own objects come first.</summary>
     public async Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] template, CancellationToken cancel = default)
     {
-        var found = new List<ulong>();
+        var handles = new List<ulong>();
         while (true)
         {
-            var after = found.LastOrDefault(); // 0 for the first page
+            var after = handles.LastOrDefault(); // 0 for the first page
             var request = new FindObjectsRequest(Id, template, after, PageSize, []);
             var page = await Client.CallAsync<FindObjectsRequest, FindObjectsReply>(request, cancel).InContext();
-            found.AddRange(page.Handles);
+            handles.AddRange(page.Handles);
             if (!page.More || page.Handles.Length == 0)
             {
-                return found;
+                return handles;
             }
         }
     }

@@ -15,10 +15,10 @@ internal sealed class InstanceKeyPair : IDisposable
     private readonly byte[] _publicKey = new byte[Ed25519.PublicKeySize];
     private volatile bool _isDisposed;
 
-    /// <param name="given">The private key, 32 bytes. Null: a new key is generated.</param>
-    public InstanceKeyPair(ReadOnlyMemory<byte>? given = null)
+    /// <param name="privateKey">The private key, 32 bytes. Null: a new key is generated.</param>
+    public InstanceKeyPair(ReadOnlyMemory<byte>? privateKey = null)
     {
-        if (given is { } seed)
+        if (privateKey is { } seed)
         {
             ArgumentOutOfRangeException.ThrowIfNotEqual(seed.Length, _seed.Length);
             seed.Span.CopyTo(_seed);

@@ -29,9 +29,9 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
     public int Count => _count;
 
     /// <summary>Logs in, unless that has happened since <see cref="Count"/> was <paramref name="countBefore"/>.</summary>
-    /// <param name="noteWrong">Called with the cause if an HSM finds the password wrong.</param>
+    /// <param name="onWrongPassword">Called with the cause if an HSM finds the password wrong.</param>
     /// <param name="cancel">Only ends the wait. The attempt continues, because its result decides whether the password is sent again.</param>
-    public Task LogInAsync(int countBefore, TimeProvider time, Action<string>? noteWrong, CancellationToken cancel)
+    public Task LogInAsync(int countBefore, TimeProvider time, Action<string>? onWrongPassword, CancellationToken cancel)
     {
         lock (_lock)
         {
@@ -43,7 +43,7 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
 
             if (_attempt.IsCompleted && !HasJustFailed(time))
             {
-                _attempt = OwnThreads.Start(() => AttemptAsync(time, noteWrong));
+                _attempt = OwnThreads.Start(() => AttemptAsync(time, onWrongPassword));
             }
 
             return _attempt.WaitAsync(cancel);
@@ -54,20 +54,20 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
 
     private bool HasJustFailed(TimeProvider time) => _failure is { } failure && time.GetElapsedTime(failure.At) < PauseAfterRefusal;
 
-    private async Task AttemptAsync(TimeProvider time, Action<string>? noteWrong)
+    private async Task AttemptAsync(TimeProvider time, Action<string>? onWrongPassword)
     {
         byte[] password = [];
         try
         {
             password = await ReadPasswordAsync().InContext();
-            await SendAsync(password, time, noteWrong).InContext();
+            await SendAsync(password, time, onWrongPassword).InContext();
             _failure = null;
             _count++;
         }
         catch (Exception failed)
             when (failed is HsmRefusedException { Rv: Ckr.PinIncorrect or Ckr.PinLocked } || (failed is HsmUnreachableException && password is []))
         {
-            // The password was refused or could not be read. Each cause is logged only once in a row.
+            // The password was refused, or could not be read and so is still empty. Don't log a cause twice in a row.
             if (failed.Message != _failure?.Cause)
             {
                 client.Logger.LoginRefused(user, failed.Message);
@@ -99,10 +99,10 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
         }
     }
 
-    // Sends the password, unless an HSM has refused it before. That one is only checked in a way that does not count.
-    private async Task SendAsync(byte[] password, TimeProvider time, Action<string>? noteWrong)
+    // Logs in with the password. If it was wrong before, it is only rechecked in a way that can't lock the user.
+    private async Task SendAsync(byte[] password, TimeProvider time, Action<string>? onWrongPassword)
     {
-        // The owner clears its password after it has disposed this object.
+        // After disposal the password may have been cleared, and would count as a wrong attempt.
         ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(HsmClient));
         var hash = Convert.ToHexString(SHA256.HashData(password));
         if (_wrongPasswords.TryGetValue(hash, out var refusedEarlier) && ChecksAgain)
@@ -131,7 +131,7 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.PinIncorrect)
         {
             _wrongPasswords.Add(hash, new(requestNumber, refusal.Cause, time));
-            noteWrong?.Invoke(refusal.Cause);
+            onWrongPassword?.Invoke(refusal.Cause);
             throw;
         }
     }

@@ -7,7 +7,7 @@ namespace Strongroom.Client;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PasswordForms
 {
-    /// <summary>Calls <paramref name="login"/> as few times as possible, because each refusal counts towards the lockout.</summary>
+    /// <summary>Tries as few forms of a password as possible, as each refusal counts towards the lockout.</summary>
     /// <param name="forms">The forms of the password, the most likely one first.</param>
     /// <param name="formsOf">Returns the forms that an HSM tries for a password. It needs a native library, which this package must not load.</param>
     public static async Task TryAsync(

@@ -120,11 +120,11 @@ public sealed class StandingLogin : IAsyncDisposable
     public async Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] template, CancellationToken cancel = default)
     {
         var loginCount = _logins.Count;
-        var found = await AskAsync(session => session.FindAsync(template, cancel), cancel).InContext();
+        var handles = await AskAsync(session => session.FindAsync(template, cancel), cancel).InContext();
 
-        if (found.Count > 0)
+        if (handles.Count > 0)
         {
-            return found;
+            return handles;
         }
 
         // Without a login, the HSM silently omits private objects. Search again even if the login exists now,
@@ -143,9 +143,9 @@ public sealed class StandingLogin : IAsyncDisposable
     /// <summary>Returns the handles of the user's own keys that match.</summary>
     public async Task<IReadOnlyList<ulong>> FindOwnAsync(WireAttribute[] template, CancellationToken cancel = default)
     {
-        var found = await FindAsync(template, cancel).InContext();
-        var isOwn = await Task.WhenAll(found.Select(key => IsOwnAsync(key, cancel))).InContext();
-        return [.. found.Where((_, index) => isOwn[index])];
+        var handles = await FindAsync(template, cancel).InContext();
+        var isOwn = await Task.WhenAll(handles.Select(key => IsOwnAsync(key, cancel))).InContext();
+        return [.. handles.Where((_, index) => isOwn[index])];
     }
 
     /// <summary>Returns the only secret key with a label, or null. An own key is preferred to shared ones.</summary>
@@ -160,13 +160,13 @@ public sealed class StandingLogin : IAsyncDisposable
     public async Task<ulong?> FindOneAsync(WireAttribute[] template, string keys, CancellationToken cancel = default)
     {
         var search = UsesOwnKeysOnly ? FindOwnAsync(template, cancel) : FindAsync(template, cancel);
-        var found = await search.InContext();
-        if (found.Count > 1 && !UsesOwnKeysOnly && await FindOwnAsync(template, cancel).InContext() is { Count: > 0 } ownKeys)
+        var matches = await search.InContext();
+        if (matches.Count > 1 && !UsesOwnKeysOnly && await FindOwnAsync(template, cancel).InContext() is { Count: > 0 } ownKeys)
         {
-            found = ownKeys;
+            matches = ownKeys;
         }
 
-        return found switch
+        return matches switch
         {
             [] => null,
             [var only] => only,
@@ -197,19 +197,10 @@ public sealed class StandingLogin : IAsyncDisposable
         var hasLookedUpAgain = false;
         while (true)
         {
-            if (!_handles.TryGetValue(label, out var cached) || Time.GetElapsedTime(cached.Since) >= HandleLifetime)
+            if (await FindCachedAsync(label, cancel).InContext() is not { } handle)
             {
-                var askedAt = Time.GetTimestamp();
-                if (await FindOneAsync(label, cancel).InContext() is not { } found)
-                {
-                    return null;
-                }
-
-                cached = (found, askedAt);
-                _handles[label] = cached;
+                return null;
             }
-
-            var handle = cached.Handle;
 
             try
             {
@@ -249,6 +240,24 @@ public sealed class StandingLogin : IAsyncDisposable
         }
     }
 
+    // Returns the handle of the secret key with a label, or null. A recent result is reused.
+    private async ValueTask<ulong?> FindCachedAsync(string label, CancellationToken cancel)
+    {
+        if (_handles.TryGetValue(label, out var cached) && Time.GetElapsedTime(cached.Since) < HandleLifetime)
+        {
+            return cached.Handle;
+        }
+
+        var askedAt = Time.GetTimestamp();
+        var handle = await FindOneAsync(label, cancel).InContext();
+        if (handle is not null)
+        {
+            _handles[label] = (handle.Value, askedAt);
+        }
+
+        return handle;
+    }
+
     private async Task EndAsync()
     {
         _logins.Dispose();
@@ -271,8 +280,8 @@ public sealed class StandingLogin : IAsyncDisposable
 
     private async Task RequireSizeAsync(string label, ulong key, int size, CancellationToken cancel)
     {
-        var found = await AskAsync(session => session.GetAttributesAsync(key, [Cka.ValueLen], cancel), cancel).InContext();
-        if (found[0].Value is not { Length: sizeof(ulong) } length || BitConverter.ToUInt64(length.Span) != (ulong)size)
+        var attributes = await AskAsync(session => session.GetAttributesAsync(key, [Cka.ValueLen], cancel), cancel).InContext();
+        if (attributes[0].Value is not { Length: sizeof(ulong) } length || BitConverter.ToUInt64(length.Span) != (ulong)size)
         {
             throw new HsmRefusedException("Perform", Ckr.KeySizeRange, $"{label} is not a key of {8 * size} bits");
         }
@@ -280,7 +289,7 @@ public sealed class StandingLogin : IAsyncDisposable
         _checkedHandles[label] = key;
     }
 
-    // The HSMs store user names in lower case.
+    // Whether the user owns the key. Case is ignored, because the HSMs store user names in lower case.
     private async Task<bool> IsOwnAsync(ulong key, CancellationToken cancel)
     {
         try
@@ -290,8 +299,7 @@ public sealed class StandingLogin : IAsyncDisposable
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.KeyHandleInvalid or Ckr.ObjectHandleInvalid)
         {
-            // The key has just been deleted.
-            return false;
+            return false; // The key has just been deleted.
         }
     }
 
@@ -300,7 +308,7 @@ public sealed class StandingLogin : IAsyncDisposable
             ? _logins.LogInAsync(countBefore, Time, NoteWrongPassword, cancel)
             : throw new HsmRefusedException("Login", Ckr.PinIncorrect, RefusedBefore);
 
-    // Calls share one attempt to open the session, so that they don't wait in turn during an outage.
+    // Returns the session, or opens it. Calls share one attempt, so that they don't wait in turn during an outage.
     private Task<HsmSession> SessionAsync()
     {
         ObjectDisposedException.ThrowIf(_disposal is not null, typeof(HsmClient));

@@ -26,7 +26,7 @@ internal static class Telemetry
 
     private static async Task<T> RecordAsync<T>(string operation, string? label, Func<Task<T>> call)
     {
-        var begun = Stopwatch.GetTimestamp();
+        var startedAt = Stopwatch.GetTimestamp();
         var tags = new TagList { { "strongroom.operation", operation } };
         using var activity = Source.StartActivity(operation, ActivityKind.Client, default(ActivityContext), tags)?.SetTag("strongroom.key.label", label);
         try
@@ -41,7 +41,7 @@ internal static class Telemetry
         }
         finally
         {
-            var took = Stopwatch.GetElapsedTime(begun);
+            var took = Stopwatch.GetElapsedTime(startedAt);
 
             // The listeners are the program's code, which must not delay the thread that reads the replies.
             await Task.Yield();

@@ -32,11 +32,11 @@ public sealed class StrongroomServer(Uri endpoint)
     public async Task<string> SaveHsmConfigurationAsync(string folder, CancellationToken cancel = default)
     {
         folder = Directory.CreateDirectory(folder).FullName;
-        var authority = Path.Combine(folder, "ca.crt");
-        var configuration = Path.Combine(folder, "config.json");
-        await DownloadAsync("hsm/ca.crt", authority, cancel).ConfigureAwait(false);
-        await DownloadAsync($"hsm/config.json?ca={Uri.EscapeDataString(authority)}", configuration, cancel).ConfigureAwait(false);
-        return configuration;
+        var caFile = Path.Combine(folder, "ca.crt");
+        var configurationFile = Path.Combine(folder, "config.json");
+        await DownloadAsync("hsm/ca.crt", caFile, cancel).ConfigureAwait(false);
+        await DownloadAsync($"hsm/config.json?ca={Uri.EscapeDataString(caFile)}", configurationFile, cancel).ConfigureAwait(false);
+        return configurationFile;
     }
 
     private async Task DownloadAsync(string path, string file, CancellationToken cancel)

@@ -85,7 +85,6 @@ internal sealed class Connection : IAsyncDisposable
     /// <summary>Called when a call begins while no other one is pending.</summary>
     public Action? Calling { get; set; }
 
-    /// <summary>Number of calls that wait for their reply.</summary>
     public int Calls => Volatile.Read(ref _calls);
 
     /// <summary>Like <see cref="Calls"/>, without the client's own calls.</summary>
@@ -102,9 +101,8 @@ internal sealed class Connection : IAsyncDisposable
     /// <summary>How many bytes were sent since data last arrived.</summary>
     public long UnansweredBytes => _outbox.UnansweredBytes;
 
-    /// <summary>Sends a request and waits for its reply.</summary>
+    /// <summary>Sends a request, and waits for its reply for at most <paramref name="within"/>.</summary>
     /// <param name="id">Unique among the pending calls. A repeated request keeps it, so the HSM recognises it.</param>
-    /// <param name="within">How long to wait for the reply.</param>
     /// <exception cref="HsmRefusedException">The HSM refused the request, or it is too long to be sent.</exception>
     /// <exception cref="HsmBehindException">The HSM must first read newer changes of the cluster.</exception>
     /// <exception cref="HsmUnreachableException">No reply arrived in time, or the connection broke.</exception>
@@ -142,7 +140,7 @@ internal sealed class Connection : IAsyncDisposable
                 throw new HsmUnreachableException($"{_peer}: the connection was replaced", mayHaveTakenEffect: false);
             }
 
-            // Only calls that any HSM can serve measure this HSM's pace. For other calls, inFlight is 0.
+            // Only calls that any HSM can serve are used to measure this HSM's speed. For other calls, inFlight is 0.
             var isTimed = kind == CallKind.Anywhere;
             var sentAt = isTimed ? Stopwatch.GetTimestamp() : 0;
             var inFlight = isTimed ? Hsm!.Connections.Load : 0;
@@ -233,7 +231,7 @@ internal sealed class Connection : IAsyncDisposable
 
     private void Deliver(FrameReader reader, ref ReadOnlySequence<byte> received)
     {
-        // Hold new requests back until all these replies are delivered, so that the woken callers share one write.
+        // Delay new requests until all these replies are delivered, so that the woken callers share one write.
         BlockedCaller.WakerOfThread = _outbox;
         _outbox.Waking();
         try

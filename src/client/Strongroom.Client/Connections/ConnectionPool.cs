@@ -58,6 +58,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     /// <summary>The open connections to all HSMs.</summary>
     public IEnumerable<Connection> Connections => _watch.Connections;
 
+    /// <summary>Sends a call to the home, or to a faster HSM if the call needs no state of the home.</summary>
     /// <exception cref="HsmBehindException">The home must first read newer changes of the cluster.</exception>
     public Task<TReply> CallAsync<TRequest, TReply>(ulong id, TRequest request, Deadline giveUp, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
@@ -79,8 +80,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     }
 
     /// <summary>Leaves a home that does not catch up with the cluster. If the home has session state, <see cref="LagCheck"/> decides.</summary>
-    /// <param name="moves">See <see cref="LeaveHome"/>.</param>
-    public void NoteBehind(int moves)
+    public void NoteBehind(int movesBeforeCall)
     {
         if (_state.Exists && _hsms.Home is { } home)
         {
@@ -88,15 +88,15 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
         else
         {
-            LeaveHome(moves);
+            LeaveHome(movesBeforeCall);
         }
     }
 
     /// <summary>Makes another HSM home, if there is one.</summary>
-    /// <param name="moves"><see cref="Moves"/> before the call, so that calls that fail together move once.</param>
-    public void LeaveHome(int moves)
+    /// <param name="movesBeforeCall">Makes calls that fail together move the home only once.</param>
+    public void LeaveHome(int movesBeforeCall)
     {
-        if (_hsms.Home is { } home && _hsms.Moves == moves && _hsms.All.Length > 1)
+        if (_hsms.Home is { } home && _hsms.Moves == movesBeforeCall && _hsms.All.Length > 1)
         {
             _hsms.Lose(home);
         }
@@ -128,7 +128,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
     }
 
-    // Every algorithm of UseKeyToken except HMAC is asymmetric.
+    // Asymmetric KMS calls can have their own connections. Every algorithm of UseKeyToken except HMAC is asymmetric.
     private Lane LaneOf<TRequest>(TRequest request) =>
         _options.AsymmetricKmsConnections > 0 && request is UseKeyTokenRequest use && !use.Algorithm.StartsWith("HMAC", StringComparison.Ordinal)
             ? Lane.AsymmetricKms
@@ -148,8 +148,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
             return null; // No call is connecting to the home yet, so this one must.
         }
 
-        var isHomeAway = !isConnected || home.Connections.IsSilent;
-        var (connected, unconnected) = Spreading.Choose(_hsms, home, isHomeAway, static hsm => hsm.Connections.Load);
+        var isHomeStalled = !isConnected || home.Connections.IsSilent;
+        var (connected, unconnected) = Spreading.Choose(_hsms, home, isHomeStalled, static hsm => hsm.Connections.Load);
         if (unconnected is not null && isConnected)
         {
             _ = _scouts.ReachAsync(unconnected); // Connects in the background, for later calls.
@@ -175,7 +175,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
         catch (Exception e) when (e is HsmBehindException or HsmUnreachableException { InnerException: TimeoutException })
         {
-            // An HSM that lacks a domain key of the KMS is behind too.
+            // Avoid an HSM that is slow or behind. "Behind" includes lacking a domain key of the KMS.
             _hsms.LoseUnlessHome(away.Hsm!);
         }
         catch (HsmUnreachableException e) when (e.InnerException is not OutageException)
@@ -193,7 +193,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         return reply;
     }
 
-    // Repeats the call only if the home has moved to another HSM meanwhile.
+    // Sends a stateless call to the home. Repeats it only if another HSM has become home meanwhile.
     private async Task<TReply> CallStatelessAtHomeAsync<TRequest, TReply>(ulong id, TRequest request, Deadline giveUp, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
@@ -216,12 +216,13 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
     }
 
+    // Sends a call that only the home can serve, and tracks the session state and login that it changes.
     private async Task<TReply> CallHomeAsync<TRequest, TReply>(ulong id, TRequest request, Deadline giveUp, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
         Connection? connection = null;
-        Gate? attaching = null;
+        Gate? heldGate = null;
         _state.Enter();
         try
         {
@@ -231,7 +232,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
             {
                 // A new connection must not present the ticket to this HSM meanwhile, because that would restore the login.
                 await connection.Visit!.Attaching.EnterAsync(cancel).InContext();
-                attaching = connection.Visit.Attaching;
+                heldGate = connection.Visit.Attaching;
             }
 
             var canFetchLostReply = _options.TriesAgain && LostReplies.AreKept(TRequest.Function, connection);
@@ -261,7 +262,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
         finally
         {
-            attaching?.Leave();
+            heldGate?.Leave();
             _state.Leave();
         }
     }
@@ -304,7 +305,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         var connection = _hsms.Home is { } home ? _scouts.Pick(home, lane) : null;
         var isReady = connection is not null && (mayRepeat || !IsIdle(connection));
-        return isReady ? new(connection!) : new(ConnectAsync(connection, mayRepeat, giveUp, cancel));
+        return isReady ? ValueTask.FromResult(connection!) : new(ConnectAsync(connection, mayRepeat, giveUp, cancel));
     }
 
     // Returns an open connection to the home. If the call can't be repeated, an idle connection is pinged first.

@@ -61,7 +61,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
                 throw;
             }
 
-            connection.Retire(); // It has only closed the old login. The next connection presents the ticket.
+            connection.Retire(); // It was used up to close an old login. Present the ticket on a new connection.
         }
     }
 
@@ -125,6 +125,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
     public void Dispose() => _key.Dispose();
 
+    // Connects and sends Hello. If the server is not trusted, renews the trust and tries once more.
     private async Task<(Connection Connection, HelloReply Hello)> GreetAsync(KnownHsm hsm, TimeSpan within, bool isTimed, CancellationToken cancel)
     {
         var trust = _trust.Value;
@@ -155,7 +156,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         var address = await hsm.Location.ResolveAsync(hsm.IsDown, cancel).InContext();
         var certificate = options.ReadClientCertificate is { } read ? read() : ClientCertificateFile.ReadAgain(options.ClientCertificate);
         trust = trust.ReadAgain();
-        var begun = Stopwatch.GetTimestamp();
+        var startedAt = Stopwatch.GetTimestamp();
         var wasAskedForCertificate = false;
         using var timeout = new CancellationTokenSource(within, OwnThreads.Time);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
@@ -166,9 +167,8 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         var connection = new Connection(stream, address.ToString(), _seen, options.HasOwnThreads) { Hsm = hsm, Logger = Logger };
         try
         {
-            var hello = await connection
-                .CallAsync<HelloRequest, HelloReply>(NextId(), new(ProtocolLimits.Versions.ToArray(), _key.PublicKey, options.Application), within, cancel)
-                .InContext();
+            var request = new HelloRequest(ProtocolLimits.Versions.ToArray(), _key.PublicKey, options.Application);
+            var hello = await connection.CallAsync<HelloRequest, HelloReply>(NextId(), request, within, cancel).InContext();
             if (options.ClusterId is { } wanted && hello.Cluster != wanted)
             {
                 throw new HsmNotTrustedException($"{address} belongs to {hello.Cluster}, not to {wanted}");
@@ -176,7 +176,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
             if (isTimed)
             {
-                Hellos.Note(Stopwatch.GetElapsedTime(begun));
+                Hellos.Note(Stopwatch.GetElapsedTime(startedAt));
             }
 
             connection.Version = hello.Version;
@@ -197,9 +197,9 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         }
     }
 
-    private HsmUnreachableException ExplainRefusal(IPEndPoint hsm, SslStreamCertificateContext? client, Exception closed)
+    private HsmUnreachableException ExplainRefusal(IPEndPoint hsm, SslStreamCertificateContext? clientCertificate, Exception closed)
     {
-        var chain = client?.IntermediateCertificates.Prepend(client.TargetCertificate);
+        var chain = clientCertificate?.IntermediateCertificates.Prepend(clientCertificate.TargetCertificate);
         var expired = chain?.FirstOrDefault(certificate => certificate.NotAfter < DateTime.Now);
         var message = expired switch
         {
@@ -245,7 +245,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         }
     }
 
-    // Returns whether the instance is logged in at the HSM.
+    // Signs the HSM's challenge and presents the ticket, if any. Returns whether the instance is then logged in.
     private async Task<bool> AttachAsync(Connection connection, HelloReply hello, LoginTicket? ticket, TimeSpan within, CancellationToken cancel)
     {
         byte[] message = [.. AttachLabel, .. hello.Challenge.Span, .. Encoding.UTF8.GetBytes(hello.Cluster), 0, .. Encoding.UTF8.GetBytes(hello.Hsm)];

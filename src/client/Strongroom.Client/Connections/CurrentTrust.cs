@@ -15,18 +15,19 @@ internal sealed class CurrentTrust(ClusterTrust first)
 
     public ClusterTrust Value => _value;
 
-    /// <summary>Returns whether there is a newer trust than the one that has refused a server.</summary>
-    public async Task<bool> TryRenewAsync(ClusterTrust refusing, CancellationToken cancel)
+    /// <summary>Renews the trust that has refused a server. Returns whether a newer trust exists afterwards.</summary>
+    public async Task<bool> TryRenewAsync(ClusterTrust oldTrust, CancellationToken cancel)
     {
-        if (_renew is not { } renew || _value != refusing)
+        if (_renew is not { } renew || _value != oldTrust)
         {
-            return _value != refusing;
+            return _value != oldTrust;
         }
 
         Task renewal;
         lock (_lock)
         {
-            if (_renewal is null or { IsCompleted: true, Result.IsOver: true })
+            var isPauseOver = _renewal is { IsCompleted: true, Result.IsOver: true };
+            if (_renewal is null || isPauseOver)
             {
                 _renewal = OwnThreads.Start(() => RenewAsync(renew));
             }
@@ -35,10 +36,10 @@ internal sealed class CurrentTrust(ClusterTrust first)
         }
 
         await renewal.WaitAsync(cancel).InContext();
-        return _value != refusing;
+        return _value != oldTrust;
     }
 
-    // Returns when the next renewal may begin.
+    // Fetches the current trust. Returns the end of the pause before the next renewal.
     private async Task<Deadline> RenewAsync(Func<CancellationToken, Task<ClusterTrust>> renew)
     {
         using var deadline = new CancellationTokenSource(RenewWithin, OwnThreads.Time);

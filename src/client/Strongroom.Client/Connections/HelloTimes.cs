@@ -16,14 +16,14 @@ internal sealed class HelloTimes(TimeProvider clock)
     private TimeSpan _slowest;
     private long _slowestAt = clock.GetTimestamp();
 
-    /// <summary>How long to wait for an HSM: <paramref name="least"/>, or longer if HSMs were slow recently.</summary>
-    public TimeSpan Timeout(TimeSpan least)
+    /// <summary>Returns how long to wait for an HSM: the minimum, or longer if HSMs were slow recently.</summary>
+    public TimeSpan Timeout(TimeSpan minimum)
     {
         lock (_lock)
         {
             var patience = PatienceFactor * Slowest;
             patience = patience < MaxTimeout ? patience : MaxTimeout;
-            return patience > least ? patience : least;
+            return patience > minimum ? patience : minimum;
         }
     }
 

@@ -46,7 +46,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         }
     }
 
-    /// <summary>Records that the home has refused a ticket or its renewal.</summary>
+    /// <summary>Ends the login because the home has refused its ticket, or the ticket's renewal.</summary>
     public void EndLogin(LoginTicket ticket)
     {
         if (ownsLogin)
@@ -127,6 +127,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         }
     }
 
+    // Refreshes the list of HSMs if that is due, and connects to an HSM that would be a better home.
     private async Task ReviewAsync()
     {
         try

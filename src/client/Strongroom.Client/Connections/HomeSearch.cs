@@ -60,10 +60,10 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
     private async Task<Connection> SearchAsync(Deadline giveUp, CancellationToken cancel)
     {
         var wasRefused = false;
-        var within = connector.Hellos.Timeout(FirstHandshakeWithin);
+        var handshakeLimit = connector.Hellos.Timeout(FirstHandshakeWithin);
         for (var pause = FirstPause; ; pause = pause.Next)
         {
-            var (connection, failure) = await TryAllAsync(giveUp, within, isFirstRound: pause == FirstPause, cancel).InContext();
+            var (connection, failure) = await TryAllAsync(giveUp, handshakeLimit, isFirstRound: pause == FirstPause, cancel).InContext();
             _failure = failure;
             if (connection is not null)
             {
@@ -88,7 +88,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
 
             wasRefused = isRefused;
             await OwnThreads.DelayAsync(pause.Length, cancel).InContext();
-            within = Clamp(within * 3, HandshakeWithin);
+            handshakeLimit = Clamp(handshakeLimit * 3, HandshakeWithin);
         }
     }
 
@@ -115,7 +115,8 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                     await home.LearnAsync(connection).InContext();
                 }
 
-                // The options may contain only some HSMs of the cluster, and a lost HSM may have been removed. So the list can show a better one.
+                // Before the home changes, fetch the cluster's list. It can show a better HSM, because the
+                // options may name only some HSMs, and a lost HSM may have been removed.
                 if (hsm != hsms.Home && options.FollowCluster && !hasListed)
                 {
                     hasListed = true;
@@ -206,7 +207,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         failure switch
         {
             HsmUnreachableException { IsCertificateRefused: false } unreachable => unreachable.IsCertificateExpired ? 1 : 0,
-            _ => 2,
+            _ => 2, // The server has refused this client, or is not trusted.
         };
 
     private static TimeSpan Clamp(TimeSpan time, TimeSpan max)

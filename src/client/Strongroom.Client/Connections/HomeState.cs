@@ -31,7 +31,7 @@ internal sealed class HomeState
     /// <summary>Whether the client may leave a home that works.</summary>
     public bool MayMove => !_isManaging && !Exists;
 
-    /// <summary>From now on, changes the home only if it fails. Management tools compare answers of one HSM.</summary>
+    /// <summary>Keeps the home until it fails, because management tools compare answers of one HSM.</summary>
     public void Stay()
     {
         lock (_lock)
@@ -45,13 +45,13 @@ internal sealed class HomeState
     {
         lock (_lock)
         {
-            var isFree = _calls == 0 && MayMove;
-            if (isFree)
+            var canMove = _calls == 0 && MayMove;
+            if (canMove)
             {
                 move();
             }
 
-            return isFree;
+            return canMove;
         }
     }
 
@@ -119,7 +119,7 @@ internal sealed class HomeState
         }
     }
 
-    /// <summary>Records what a call has ended, whether the HSM has executed or refused it.</summary>
+    /// <summary>Forgets the state that a request ends. This applies even if the HSM has refused the request.</summary>
     public void NoteEnd<TRequest>(TRequest request)
     {
         lock (_lock)

@@ -64,15 +64,15 @@ internal sealed class HsmConnections
     public bool IsHeardWithin(TimeSpan time) => _all.Any(connection => connection.SinceHeard < time);
 
     /// <summary>Adds a connection, and retires all that are no longer usable.</summary>
-    /// <param name="beside">If this connection was retired meanwhile, the new one is retired too. Null: no condition.</param>
-    public void Add(Connection added, Connection? beside = null)
+    /// <param name="sibling">The connection that the new one supports, or null. If it is retired, both are.</param>
+    public void Add(Connection added, Connection? sibling = null)
     {
         Connection[] retired;
         lock (_lock)
         {
             Connection[] all = [.. _all.Union([added])];
-            var isBesideRetired = beside is not null && !_all.Contains(beside);
-            _all = [.. all.Where(connection => connection.IsUsable && !(isBesideRetired && connection == added))];
+            var isSiblingRetired = sibling is not null && !_all.Contains(sibling);
+            _all = [.. all.Where(connection => connection.IsUsable && !(isSiblingRetired && connection == added))];
             retired = [.. all.Except(_all)];
         }
 

@@ -17,20 +17,19 @@ internal sealed class HsmPace
 
     public bool IsKnown => Environment.TickCount64 < Volatile.Read(ref _validUntil);
 
-    /// <summary>The expected time of a further call in milliseconds.</summary>
     public double Expect(int inFlight) => _roundTrip + (inFlight * _service);
 
-    /// <param name="took">From sending a request to its reply.</param>
+    /// <summary>Updates the estimate with the time from sending one request to its reply.</summary>
     /// <param name="inFlight">The number of calls at this HSM when it was sent, including itself.</param>
     public void Note(TimeSpan took, int inFlight)
     {
-        var time = (float)took.TotalMilliseconds;
+        var milliseconds = (float)took.TotalMilliseconds;
         var isKnown = IsKnown;
-        _roundTrip = isKnown ? Math.Min(_roundTrip, time) : time;
+        _roundTrip = isKnown ? Math.Min(_roundTrip, milliseconds) : milliseconds;
 
         // One sample can't separate network delay from work. Count it all as work, so that calls don't pile up here.
-        var measuredService = (time - _roundTrip) / inFlight;
-        _service = isKnown ? _service + ((measuredService - _service) / Smoothing) : time / inFlight;
+        var measuredService = (milliseconds - _roundTrip) / inFlight;
+        _service = isKnown ? _service + ((measuredService - _service) / Smoothing) : milliseconds / inFlight;
         Volatile.Write(ref _validUntil, Environment.TickCount64 + ValidMilliseconds);
     }
 }

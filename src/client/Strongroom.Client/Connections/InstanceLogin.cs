@@ -26,29 +26,28 @@ internal sealed class InstanceLogin
         }
     }
 
-    /// <summary>Records a login or logout.</summary>
-    /// <param name="ticket">Null for a logout.</param>
-    /// <param name="at">The HSM that has executed it. Null if no HSM has confirmed it.</param>
-    public void Change(LoginTicket? ticket, HsmVisit? at)
+    /// <summary>Records a login, or a logout if the ticket is null.</summary>
+    /// <param name="visit">The HSM that has executed it. Null if no HSM has confirmed it.</param>
+    public void Change(LoginTicket? ticket, HsmVisit? visit)
     {
         lock (_lock)
         {
             // The number changes last, so that calls never find this HSM outdated.
-            at?.Presented = _number + 1;
-            at?.Confirm(_number + 1);
+            visit?.Presented = _number + 1;
+            visit?.Confirm(_number + 1);
             _ticket = ticket;
             Interlocked.Increment(ref _number);
         }
     }
 
     /// <summary>Records that the login of a ticket has ended, unless the program has logged in or out meanwhile.</summary>
-    public void End(LoginTicket ticket, HsmVisit? at)
+    public void End(LoginTicket ticket, HsmVisit? visit)
     {
         lock (_lock)
         {
             if (_ticket == ticket)
             {
-                Change(ticket: null, at);
+                Change(ticket: null, visit);
             }
         }
     }
@@ -62,46 +61,46 @@ internal sealed class InstanceLogin
         }
     }
 
-    /// <summary>Returns the ticket for a new connection, with the number of its login.</summary>
+    /// <summary>Returns the ticket and login number for a new connection, and records that the HSM gets them.</summary>
     /// <returns>Null if the HSM has sessions or a login from before, which must be closed first.</returns>
-    public (LoginTicket? Ticket, int Number)? Present(HsmVisit at)
+    public (LoginTicket? Ticket, int Number)? Present(HsmVisit visit)
     {
         lock (_lock)
         {
-            if (at.Presented is { } presentedNumber && presentedNumber != _number)
+            if (visit.Presented is { } presentedNumber && presentedNumber != _number)
             {
                 return null;
             }
 
-            at.Presented = _ticket is null ? at.Presented : _number;
+            visit.Presented = _ticket is null ? visit.Presented : _number;
             return (_ticket, _number);
         }
     }
 
     /// <summary>Records that an HSM knows of the login with this number, unless that is outdated by now.</summary>
-    public void Confirm(HsmVisit at, int number)
+    public void Confirm(HsmVisit visit, int number)
     {
         lock (_lock)
         {
-            if (number == _number && at.Presented != HsmVisit.Outdated)
+            if (number == _number && visit.Presented != HsmVisit.Outdated)
             {
-                at.Confirm(number);
+                visit.Confirm(number);
             }
         }
     }
 
     /// <summary>Marks a former home. It may still have sessions and objects that the program has closed or lost since.</summary>
-    public void Abandon(HsmVisit at) => Reset(at, HsmVisit.Outdated);
+    public void Abandon(HsmVisit visit) => Reset(visit, HsmVisit.Outdated);
 
     /// <summary>Records that the HSM has closed all sessions and the login.</summary>
-    public void Cleared(HsmVisit at) => Reset(at, presented: null);
+    public void Cleared(HsmVisit visit) => Reset(visit, presented: null);
 
-    private void Reset(HsmVisit at, int? presented)
+    private void Reset(HsmVisit visit, int? presented)
     {
         lock (_lock)
         {
-            at.Presented = presented;
-            at.Confirm(HsmVisit.Outdated);
+            visit.Presented = presented;
+            visit.Confirm(HsmVisit.Outdated);
         }
     }
 }

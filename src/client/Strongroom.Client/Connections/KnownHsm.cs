@@ -27,7 +27,6 @@ internal sealed class KnownHsm(IPEndPoint endPoint)
     /// <summary>Whether it was lost and has not answered since.</summary>
     public bool IsDown { get; set; }
 
-    /// <summary>When it was last lost.</summary>
     public TimeSpan LostAt { get; set; }
 
     /// <summary>Until this time it is tried only if no other HSM answers.</summary>

@@ -109,9 +109,9 @@ internal sealed class KnownHsms
                 // An answer does not reset the count, because an HSM can accept connections and still fail each call.
                 var isLastLossLongAgo = Now - lost.LostAt > 2 * MaxAbsence;
                 lost.Losses = isLastLossLongAgo ? 1 : lost.Losses + 1;
-                var absence = FirstAbsence * Math.Pow(2, Math.Min(lost.Losses - 1, 5));
+                var avoidFor = FirstAbsence * Math.Pow(2, Math.Min(lost.Losses - 1, 5));
                 lost.LostAt = Now;
-                lost.LostUntil = Now + (absence < MaxAbsence ? absence : MaxAbsence);
+                lost.LostUntil = Now + (avoidFor < MaxAbsence ? avoidFor : MaxAbsence);
                 lost.IsDown = true;
             }
 
@@ -168,9 +168,8 @@ internal sealed class KnownHsms
         // Prefer the working home with this id, then an HSM with this address, then one with this id.
         // A configured address is kept, because the reported one may not be reachable from here.
         var isWorkingHome = _home is { IsDown: false } home && home.Id == place.Hsm && _all.Contains(home);
-        var hsm = (isWorkingHome ? _home : null)
-            ?? Array.Find(_all, known => address.Equals(known.Location.Last))
-            ?? Array.Find(_all, known => known.Id == place.Hsm && !(known.IsConfigured && known.IsDown));
+        var hsm = isWorkingHome ? _home : Array.Find(_all, known => address.Equals(known.Location.Last));
+        hsm ??= Array.Find(_all, known => known.Id == place.Hsm && !(known.IsConfigured && known.IsDown));
         if (hsm is null)
         {
             hsm = new KnownHsm(address) { Rank = Array.Find(_all, known => known.Id == place.Hsm)?.Rank ?? NewRank() };

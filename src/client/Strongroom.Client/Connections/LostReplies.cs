@@ -49,6 +49,7 @@ internal sealed class LostReplies(Connector connector, TimeSpan answerWithin)
                 throw;
             }
 
+            // Decode the fetched frame like any other reply, so that a refusal throws.
             var call = new PendingCall<TReply>(TRequest.Function);
             var reader = new FrameReader();
             call.Complete(reader, reader.Reply(frame));

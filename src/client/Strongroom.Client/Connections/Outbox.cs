@@ -51,7 +51,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         StartSending(onThisThread: OwnThreads.IsBlockingCaller);
     }
 
-    /// <summary>Holds requests back until a caller that is being woken runs, so that they share a write.</summary>
+    /// <summary>Delays requests while a blocked caller wakes up, so that its next request shares their write.</summary>
     public void Waking()
     {
         if (hasOwnThread)
@@ -63,16 +63,16 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         }
     }
 
+    /// <summary>Sends the delayed requests. This thread has its reply and must not block, so it sends little.</summary>
     public void Awake()
     {
-        // Sends the requests that were held back, but only a few bytes: this thread has its reply and must not block.
         if (EndWaking())
         {
             _ = SendAllAsync(onlyFewBytes: true);
         }
     }
 
-    /// <summary>Like <see cref="Awake"/>, but sends on another thread. A blocked reader could block the HSM.</summary>
+    /// <summary>Sends the delayed requests on another thread. If the reading loop blocked, the HSM could too.</summary>
     public void Delivered()
     {
         if (EndWaking())
@@ -81,6 +81,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         }
     }
 
+    // Undoes one call of Waking. Returns whether the caller must now send the delayed requests.
     private bool EndWaking()
     {
         if (!hasOwnThread)

@@ -17,7 +17,6 @@ internal abstract class PendingCall
     public abstract void Fail(Exception cause);
 }
 
-/// <inheritdoc/>
 internal sealed class PendingCall<TReply>(Function function) : PendingCall
     where TReply : IWireFields<TReply>
 {

@@ -23,8 +23,7 @@ internal sealed class ReplyDeadlines : IDisposable
 
     public static long DueAfter(TimeSpan time) => time == Timeout.InfiniteTimeSpan ? long.MaxValue : Environment.TickCount64 + (long)time.TotalMilliseconds;
 
-    /// <summary>Moves the timer forward if this call is due before the next check.</summary>
-    /// <param name="call">It must already be among the pending calls.</param>
+    /// <summary>Makes the timer fire by the time the call is due. The call must already be in _pending.</summary>
     public void Watch(PendingCall call)
     {
         if (call.DueAt >= Volatile.Read(ref _nextCheckAt))

@@ -40,26 +40,26 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
         return best;
     }
 
-    private void StartFurtherConnection(KnownHsm hsm, Lane lane, Connection beside, int max)
+    private void StartFurtherConnection(KnownHsm hsm, Lane lane, Connection sibling, int max)
     {
         lock (_lock)
         {
             if (hsm.Connections.Count(lane) + _widening.Count(entry => entry == (hsm, lane)) < max)
             {
                 _widening.Add((hsm, lane));
-                _ = OwnThreads.Start(() => OpenFurtherConnectionAsync(hsm, lane, beside));
+                _ = OwnThreads.Start(() => OpenFurtherConnectionAsync(hsm, lane, sibling));
             }
         }
     }
 
-    private async Task OpenFurtherConnectionAsync(KnownHsm hsm, Lane lane, Connection beside)
+    private async Task OpenFurtherConnectionAsync(KnownHsm hsm, Lane lane, Connection sibling)
     {
         try
         {
-            var connection = await connector.OpenBesideAsync(hsm, beside.Visit!, Within, disposed).InContext();
+            var connection = await connector.OpenBesideAsync(hsm, sibling.Visit!, Within, disposed).InContext();
             connection.Lane = lane;
             watch.Add(connection);
-            hsm.Connections.Add(connection, beside);
+            hsm.Connections.Add(connection, sibling);
         }
         catch (Exception)
         {
@@ -98,7 +98,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
         }
         catch (Exception)
         {
-            // The program's calls go to the home, which reports any failure that concerns them.
+            // Ignore the cause. The program's calls go to the home, which reports any failure that concerns them.
             return LoseHsm();
         }
         finally

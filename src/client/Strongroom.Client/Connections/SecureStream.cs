@@ -10,9 +10,7 @@ namespace Strongroom.Client.Connections;
 internal static class SecureStream
 {
     /// <param name="cluster">The cluster's id, for messages and the server's log. Null if it is not known yet.</param>
-    /// <param name="client">The client's certificate, or null.</param>
     /// <param name="deadline">Cancelled together with <paramref name="cancel"/>, or when the time is over.</param>
-    /// <param name="asked">Called if the HSM asks for a client certificate.</param>
     /// <exception cref="HsmUnreachableException">The HSM does not answer.</exception>
     /// <exception cref="HsmNotTrustedException">The server does not belong to this cluster.</exception>
     /// <exception cref="PlatformNotSupportedException">This system has no TLS 1.3.</exception>
@@ -20,10 +18,10 @@ internal static class SecureStream
         IPEndPoint hsm,
         string? cluster,
         ClusterTrust trust,
-        SslStreamCertificateContext? client,
+        SslStreamCertificateContext? clientCertificate,
         CancellationToken cancel,
         CancellationToken deadline,
-        Action? asked = null
+        Action? onCertificateRequest = null
     )
     {
         Tls13Support.CheckWindowsVersion();
@@ -37,8 +35,8 @@ internal static class SecureStream
                 TargetHost = cluster ?? "strongroom",
                 EnabledSslProtocols = SslProtocols.Tls13,
                 ApplicationProtocols = [new SslApplicationProtocol(ProtocolLimits.Alpn)],
-                ClientCertificateContext = client,
-                LocalCertificateSelectionCallback = client is null && asked is not null ? NoteCertificateRequest : null,
+                ClientCertificateContext = clientCertificate,
+                LocalCertificateSelectionCallback = clientCertificate is null && onCertificateRequest is not null ? NoteCertificateRequest : null,
 
                 // Otherwise .NET would trust the machine's roots and fetch URLs from the server's certificate.
                 CertificateChainPolicy = trust.ChainPolicy(),
@@ -70,7 +68,7 @@ internal static class SecureStream
 
             if (secure.IsMutuallyAuthenticated)
             {
-                asked?.Invoke();
+                onCertificateRequest?.Invoke();
             }
 
             return secure;
@@ -100,7 +98,7 @@ internal static class SecureStream
         {
             if (server is not null)
             {
-                asked!();
+                onCertificateRequest!();
             }
 
             return null;

@@ -23,7 +23,6 @@ internal sealed class SeenPosition
         }
     }
 
-    /// <summary>Stores the position of a reply if it is newer.</summary>
     public void Advance(ulong epoch, ulong sequence)
     {
         lock (_lock)

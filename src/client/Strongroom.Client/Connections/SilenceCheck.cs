@@ -30,7 +30,7 @@ internal sealed class SilenceCheck(
     private static readonly TimeSpan PingLifetime = TimeSpan.FromMinutes(1);
     private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(1));
 
-    /// <summary>Completes when the connection is no longer silent or was given up.</summary>
+    /// <summary>Probes a silent connection's HSM and other HSMs, until the connection answers or is given up.</summary>
     public async Task ExamineAsync(Connection connection)
     {
         var hsm = connection.Hsm!;
@@ -122,7 +122,7 @@ internal sealed class SilenceCheck(
         }
     }
 
-    // Returns the best other HSM that answers, or null. A probe returns null if it succeeds.
+    // Returns the best other HSM that answers, or null.
     private async Task<KnownHsm?> FindOtherAsync(KnownHsm silent, TimeSpan within)
     {
         for (List<KnownHsm> asked = [silent]; hsms.Next(asked) is { } other; asked.Add(other))

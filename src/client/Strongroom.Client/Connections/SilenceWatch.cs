@@ -70,10 +70,13 @@ internal sealed class SilenceWatch : IAsyncDisposable
     {
         var now = Environment.TickCount64;
         var lastCheck = Interlocked.Exchange(ref _checkedAt, now);
+
+        // A longer time means that this process was paused, which is not the HSM's silence.
         var passed = TimeSpan.FromMilliseconds(Math.Clamp(now - lastCheck, 0, 2 * Interval.TotalMilliseconds));
         foreach (var connection in Connections)
         {
-            if (connection.AddSilence(passed) >= Suspicious && _connections.TryUpdate(connection, true, false))
+            var isSilent = connection.AddSilence(passed) >= Suspicious;
+            if (isSilent && _connections.TryUpdate(connection, newValue: true, comparisonValue: false))
             {
                 _ = ExamineAsync(connection);
             }
@@ -96,6 +99,6 @@ internal sealed class SilenceWatch : IAsyncDisposable
     private async Task ExamineAsync(Connection connection)
     {
         await _examine(connection).InContextQuietly();
-        _connections.TryUpdate(connection, false, true); // It is no longer being examined.
+        _connections.TryUpdate(connection, newValue: false, comparisonValue: true); // It is no longer being examined.
     }
 }

@@ -9,7 +9,7 @@ internal sealed class TlsSocketStream(Socket socket) : SslStream(new NetworkStre
     /// <summary>Closes the socket with a TCP reset. After a normal close, the system would still deliver the bytes that it has not sent.</summary>
     public void Reset() => socket.Close(timeout: 0);
 
-    /// <summary>Ends a blocking read. If a socket is closed during such a read, .NET resets the connection.</summary>
+    /// <summary>Ends a blocking read, so that closing the socket does not make .NET reset the connection.</summary>
     public void ShutDown()
     {
         try

@@ -55,12 +55,9 @@ public sealed class HsmAesGcm
             );
         }
 
-        if (associatedData.Length > ProtocolLimits.Data - ciphertext.Length)
-        {
-            return _key.DecryptInPartsAsync(GcmWith(associatedData), ciphertext, cancel);
-        }
-
-        return _key.PerformAsync(Use.Decrypt, GcmWith(associatedData), ciphertext, cancel);
+        var fitsInOneRequest = associatedData.Length <= ProtocolLimits.Data - ciphertext.Length;
+        var gcm = GcmWith(associatedData);
+        return fitsInOneRequest ? _key.PerformAsync(Use.Decrypt, gcm, ciphertext, cancel) : _key.DecryptInPartsAsync(gcm, ciphertext, cancel);
     }
 
     private static WireMechanism GcmWith(ReadOnlyMemory<byte> associatedData) => new(Ckm.CloudhsmAesGcm, (ulong)Shape.Gcm, Aad: associatedData, Bits: TagBits);

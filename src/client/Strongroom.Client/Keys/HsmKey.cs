@@ -42,7 +42,7 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
         }
     }
 
-    // For HSMs before 0.7.0. It can't be cancelled, because the secret would stay in the HSM.
+    // Derives a temporary key, reads it and destroys it, for HSMs before 0.7.0. Cancelling would leave it in the HSM.
     private async Task<byte[]> DeriveInStepsAsync(HsmSession session, WireMechanism mechanism, ulong length)
     {
         WireAttribute[] template =
@@ -74,14 +74,16 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
         {
             return await DecryptInPartsAsync(client, mechanism, data, cancel).InContext();
         }
-        catch (Exception lost)
-            when (lost is HsmRefusedException { Rv: Ckr.OperationNotInitialized }
-                || (lost is HsmUnreachableException { MayHaveTakenEffect: true } && !giveUp.IsOver)
-            )
+        catch (Exception lost) when (IsOperationLost(lost))
         {
             // Another HSM can't continue the operation, so it starts again.
             return await DecryptInPartsAsync(client, mechanism, data, cancel).InContext();
         }
+
+        bool IsOperationLost(Exception failure) =>
+            failure is HsmUnreachableException unreachable
+                ? unreachable.MayHaveTakenEffect && !giveUp.IsOver
+                : failure is HsmRefusedException { Rv: Ckr.OperationNotInitialized };
     }
 
     private async Task<byte[]> DecryptInPartsAsync(HsmClient client, WireMechanism mechanism, ReadOnlyMemory<byte> data, CancellationToken cancel)
@@ -132,6 +134,7 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
     private Task<byte[]> UseAsync(Use use, WireMechanism mechanism, Func<HsmSession, Task<byte[]>> ask, CancellationToken cancel) =>
         UseAsync(use, mechanism, ask, static output => output, cancel);
 
+    // Runs a call under the login, measures it, and turns its failures into a CryptographicException.
     private Task<byte[]> UseAsync<T>(Use use, WireMechanism mechanism, Func<HsmSession, Task<T>> ask, Func<T, byte[]> outputOf, CancellationToken cancel) =>
         Telemetry.MeasureAsync(Enum.GetName(use)!, label, async () =>
         {
@@ -141,12 +144,12 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
             }
             catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException)
             {
-                throw Explain(failed, isAuthenticated: mechanism.Shape == (ulong)Shape.Gcm && use == Use.Decrypt);
+                throw Explain(failed, isGcmDecryption: mechanism.Shape == (ulong)Shape.Gcm && use == Use.Decrypt);
             }
         });
 
     // Wraps a failure in a kind of CryptographicException. Released programs catch that and read its inner exception.
-    private static CryptographicException Explain(Exception failed, bool isAuthenticated)
+    private static CryptographicException Explain(Exception failed, bool isGcmDecryption)
     {
         if (failed is not HsmRefusedException refusal || refusal.Rv == Ckr.DeviceError)
         {
@@ -154,7 +157,7 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
         }
 
         var isBadInput = refusal.Rv is Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange or Ckr.AeadDecryptFailed;
-        if (isAuthenticated && isBadInput)
+        if (isGcmDecryption && isBadInput)
         {
             return new AuthenticationTagMismatchException(failed.Message, failed);
         }

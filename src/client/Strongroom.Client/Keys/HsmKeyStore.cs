@@ -117,10 +117,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
             "GetOrCreate",
             label,
             () => _labelled.GetOrCreateAsync(KeyTemplate.ECDsa(label, curve), cancel),
-            async key =>
-                RequireShape(await ECDsaAsync(key).InContext(), key, CurveText(curve), ec =>
-                    CurveText(ec.ExportParameters(includePrivateParameters: false).Curve)
-                ),
+            async key => RequireCurve(await ECDsaAsync(key).InContext(), key, curve),
             cancel
         );
 
@@ -131,10 +128,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
             "GetOrCreate",
             label,
             () => _labelled.GetOrCreateAsync(KeyTemplate.ECDiffieHellman(label, curve), cancel),
-            async key =>
-                RequireShape(await ECDiffieHellmanAsync(key).InContext(), key, CurveText(curve), ec =>
-                    CurveText(ec.ExportParameters(includePrivateParameters: false).Curve)
-                ),
+            async key => RequireCurve(await ECDiffieHellmanAsync(key).InContext(), key, curve),
             cancel
         );
 
@@ -222,25 +216,30 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
 
     private static string CurveText(ECCurve curve) => $"the curve {curve.Oid.Value}";
 
-    private static T RequireShape<T>(T found, HsmKey key, string wanted, Func<T, string> describe)
+    private static T RequireCurve<T>(T algorithm, HsmKey key, ECCurve curve)
+        where T : ECAlgorithm => RequireShape(algorithm, key, CurveText(curve), ec => CurveText(ec.ExportParameters(false).Curve));
+
+    private static T RequireShape<T>(T algorithm, HsmKey key, string wanted, Func<T, string> describe)
         where T : AsymmetricAlgorithm
     {
-        var actual = describe(found);
+        var actual = describe(algorithm);
         if (actual == wanted)
         {
-            return found;
+            return algorithm;
         }
 
-        found.Dispose();
+        algorithm.Dispose();
         throw new CryptographicException($"The user's key with the label {key.Label} has {actual}, not {wanted}. Choose another label.");
     }
 
+    // Returns a value only because OwnThreads needs one.
     private async Task<bool> EndAsync()
     {
         await _login.DisposeAsync().InContext();
         return true;
     }
 
+    // Runs a call on the client's own threads and measures it. The first call also logs in.
     private Task<T> CallAsync<T>(string operation, string? label, Func<Task<T>> call, CancellationToken cancel) =>
         OwnThreads.CallAsync(() => Telemetry.MeasureAsync(operation, label, async () =>
             {
@@ -251,14 +250,16 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     private Task<T> GetAsync<T>(KeyName name, Func<HsmKey, Task<T>> read, CancellationToken cancel) =>
         KeyAsync("Get", name.Label, () => _labelled.FindAsync(name, cancel), key => read(key).WaitAsync(cancel), cancel);
 
-    // Reading the public key is not cancelled. The call may have created the key, and must then return it.
-    private Task<T> KeyAsync<T>(string operation, string label, Func<Task<ulong>> find, Func<HsmKey, Task<T>> read, CancellationToken cancel) =>
-        CallAsync(operation, label, () => FindAndReadAsync(label, find, read), cancel);
-
-    private async Task<T> FindAndReadAsync<T>(string label, Func<Task<ulong>> find, Func<HsmKey, Task<T>> read)
+    // Gets a handle and builds the key's .NET object. Building is not cancelled, as a created key must be returned.
+    private Task<T> KeyAsync<T>(string operation, string label, Func<Task<ulong>> getHandle, Func<HsmKey, Task<T>> build, CancellationToken cancel)
     {
-        var handle = await find().InContext();
-        return await read(new HsmKey(_login, handle, label)).InContext();
+        return CallAsync(operation, label, GetKeyAsync, cancel);
+
+        async Task<T> GetKeyAsync()
+        {
+            var handle = await getHandle().InContext();
+            return await build(new HsmKey(_login, handle, label)).InContext();
+        }
     }
 
     private static Task<HsmAesGcm> AesAsync(HsmKey key) => Task.FromResult(new HsmAesGcm(key));

@@ -35,7 +35,8 @@ internal sealed class KeyCertificates(StandingLogin login)
         throw new KeyNotFoundException($"The key with the label {key.Label} has no certificate. Store one with SetCertificateAsync.");
     }
 
-    /// <summary>Stores the certificate and then deletes the old ones, so the key always has one. Always true.</summary>
+    /// <summary>Stores the certificate before it deletes the old ones, so the key always has one.</summary>
+    /// <returns>Always true, because <see cref="OwnThreads"/> needs a result.</returns>
     public async Task<bool> SetAsync(HsmKey key, X509Certificate2 certificate, CancellationToken cancel)
     {
         var (publicKey, id) = await ReadPublicKeyAndIdAsync(key, cancel).InContext();
@@ -83,7 +84,7 @@ internal sealed class KeyCertificates(StandingLogin login)
 
     private async Task<List<(ulong Handle, DateTime NotBefore, byte[] Value)>> FindAsync(WireAttribute[] search, byte[] publicKey, CancellationToken cancel)
     {
-        List<(ulong, DateTime, byte[])> found = [];
+        List<(ulong, DateTime, byte[])> certificatesOfKey = [];
         foreach (var handle in await login.FindAsync(search, cancel).InContext())
         {
             var value = (await login.TryReadAsync(handle, [Cka.Value], cancel).InContext())?[0];
@@ -92,7 +93,7 @@ internal sealed class KeyCertificates(StandingLogin login)
                 using var certificate = value is null or [] ? null : X509CertificateLoader.LoadCertificate(value);
                 if (certificate is not null && IsFor(certificate, publicKey))
                 {
-                    found.Add((handle, certificate.NotBefore.ToUniversalTime(), value!));
+                    certificatesOfKey.Add((handle, certificate.NotBefore.ToUniversalTime(), value!));
                 }
             }
             catch (CryptographicException)
@@ -101,6 +102,6 @@ internal sealed class KeyCertificates(StandingLogin login)
             }
         }
 
-        return found;
+        return certificatesOfKey;
     }
 }

@@ -28,6 +28,7 @@ internal sealed class KeyCreation(StandingLogin login)
     public static Task PauseAsync(CancellationToken cancel) =>
         OwnThreads.DelayAsync(TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(MinPause, MaxPause)), cancel);
 
+    // Generates the key. Returns null if the HSM finds that the label is in use.
     private static async Task<ulong?> GenerateAsync(HsmSession session, KeyTemplate template, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
@@ -52,8 +53,8 @@ internal sealed class KeyCreation(StandingLogin login)
         }
     }
 
-    // For HSMs before 0.7.0. Each program creates a key that permits no use, and then looks for others. So at most one program finds only its
-    // own key, and permits its use. The others delete their keys, and look again. An attempt can't be cancelled, because its key would stay.
+    // For HSMs before 0.7.0. Creates an unusable key, and enables it only if no other key has the label. Otherwise
+    // deletes it and tries again. A running attempt can't be cancelled, because its key would stay.
     private async Task<ulong?> TryInStepsAsync(KeyTemplate template, CancellationToken cancel)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
@@ -84,6 +85,7 @@ internal sealed class KeyCreation(StandingLogin login)
     private async Task<int> CountOwnKeysAsync(KeyTemplate template, CancellationToken cancel) =>
         (await login.FindOwnAsync(template.Name.Search, cancel).InContext()).Count;
 
+    // Returns the handle of the secret or private key, followed by that of the public key, if any.
     private static async Task<ulong[]> GenerateUnusableAsync(HsmSession session, KeyTemplate template)
     {
         var mechanism = new WireMechanism(template.Mechanism, (ulong)Shape.None);

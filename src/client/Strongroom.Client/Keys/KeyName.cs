@@ -10,7 +10,6 @@ internal sealed record KeyName(string Label, HsmKeyKind Kind)
     /// <summary>"private" or "secret", for messages.</summary>
     public string Adjective => Kind == HsmKeyKind.Aes ? "secret" : "private";
 
-    /// <summary>The template of a search for the key.</summary>
     public WireAttribute[] Search => SearchFor(Class);
 
     public static HsmKeyKind KindOf(ulong type) =>

@@ -16,17 +16,17 @@ internal sealed record KeyTemplate(KeyName Name, ulong Mechanism, ulong[] Uses, 
 
     public static KeyTemplate Rsa(string label, int keySize) =>
         new(
-            new(label, HsmKeyKind.Rsa),
+            new KeyName(label, HsmKeyKind.Rsa),
             Ckm.RsaPkcsKeyPairGen,
             [Cka.Sign, Cka.Decrypt],
             [Flag(Cka.Verify), Flag(Cka.Encrypt), Number(Cka.ModulusBits, (ulong)keySize), new(Cka.PublicExponent, new byte[] { 1, 0, 1 })]
         );
 
     public static KeyTemplate ECDsa(string label, ECCurve curve) =>
-        new(new(label, HsmKeyKind.EllipticCurve), Ckm.EcKeyPairGen, [Cka.Sign], [Flag(Cka.Verify), Curve(curve)]);
+        new(new KeyName(label, HsmKeyKind.EllipticCurve), Ckm.EcKeyPairGen, Uses: [Cka.Sign], [Flag(Cka.Verify), Curve(curve)]);
 
     public static KeyTemplate ECDiffieHellman(string label, ECCurve curve) =>
-        new(new(label, HsmKeyKind.EllipticCurve), Ckm.EcKeyPairGen, [Cka.Derive], [Curve(curve)]);
+        new(new KeyName(label, HsmKeyKind.EllipticCurve), Ckm.EcKeyPairGen, Uses: [Cka.Derive], [Curve(curve)]);
 
     public static KeyTemplate Aes(string label) => new(new(label, HsmKeyKind.Aes), Ckm.AesKeyGen, [Cka.Encrypt, Cka.Decrypt], [Number(Cka.ValueLen, 32)]);
 

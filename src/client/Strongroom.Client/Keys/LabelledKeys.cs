@@ -40,7 +40,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         return [.. withLabel];
     }
 
-    // The search only saves the time to generate a key. The HSM checks the label again when it stores the key.
+    // Throws if the label is in use. Searching first only saves generating a key: the HSM checks the label again.
     public async Task<ulong> CreateAsync(KeyTemplate template, CancellationToken cancel)
     {
         var existing = await login.FindOwnAsync(template.Name.Search, cancel).InContext();
@@ -110,20 +110,20 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         }
 
         var publicKey = await TryReadPublicKeyAsync(handle, cancel).InContext() ?? throw KeyNotFound(name);
-        List<ulong> companions = [];
+        List<ulong> relatedObjects = [];
         if (name.Class == Cko.PrivateKey)
         {
-            companions.AddRange(await certificates.FindOwnAsync(name.Label, publicKey, cancel).InContext());
-            foreach (var other in await login.FindOwnAsync(name.SearchFor(Cko.PublicKey), cancel).InContext())
+            relatedObjects.AddRange(await certificates.FindOwnAsync(name.Label, publicKey, cancel).InContext());
+            foreach (var candidate in await login.FindOwnAsync(name.SearchFor(Cko.PublicKey), cancel).InContext())
             {
-                if (await TryReadPublicKeyAsync(other, cancel).InContext() is { } otherKey && otherKey.SequenceEqual(publicKey))
+                if (await TryReadPublicKeyAsync(candidate, cancel).InContext() is { } candidateKey && candidateKey.SequenceEqual(publicKey))
                 {
-                    companions.Add(other);
+                    relatedObjects.Add(candidate);
                 }
             }
         }
 
-        await DestroyAsync(handle, companions, cancel).InContext();
+        await DestroyAsync(handle, relatedObjects, cancel).InContext();
         return true;
     }
 
@@ -137,13 +137,13 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
             WireAttribute[] search = [KeyTemplate.Number(Cka.Class, objectClass), KeyTemplate.Label(label)];
             foreach (var handle in await login.FindOwnAsync(search, cancel).InContext())
             {
-                ulong[] companions = [];
+                ulong[] certificatesOfKey = [];
                 if (objectClass == Cko.PrivateKey && await TryReadPublicKeyAsync(handle, cancel).InContext() is { } publicKey)
                 {
-                    companions = await certificates.FindOwnAsync(label, publicKey, cancel).InContext();
+                    certificatesOfKey = await certificates.FindOwnAsync(label, publicKey, cancel).InContext();
                 }
 
-                await DestroyAsync(handle, companions, cancel).InContext();
+                await DestroyAsync(handle, certificatesOfKey, cancel).InContext();
                 isFound = true;
             }
         }
@@ -154,16 +154,17 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     private async Task<byte[]?> TryReadPublicKeyAsync(ulong key, CancellationToken cancel) =>
         (await login.TryReadAsync(key, [Cka.PublicKeyInfo], cancel).InContext())?[0];
 
+    // Whether one of the key's usage attributes, such as CKA_SIGN, is true. False if the key has just been deleted.
     private async Task<bool> PermitsAnyAsync(ulong key, ulong[] uses, CancellationToken cancel) =>
         await login.TryReadAsync(key, uses, cancel).InContext() is { } flags && flags.Any(flag => flag is [not 0]);
 
     // Deletes the key before its public key and certificates, so that these stay if the HSM refuses.
-    private async Task DestroyAsync(ulong key, IEnumerable<ulong> companions, CancellationToken cancel)
+    private async Task DestroyAsync(ulong key, IEnumerable<ulong> relatedObjects, CancellationToken cancel)
     {
         await login.DestroyAsync(key, cancel).InContext();
-        foreach (var companion in companions)
+        foreach (var related in relatedObjects)
         {
-            await login.DestroyAsync(companion, CancellationToken.None).InContext();
+            await login.DestroyAsync(related, CancellationToken.None).InContext();
         }
     }
 

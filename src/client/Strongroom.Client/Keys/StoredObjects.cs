@@ -25,7 +25,7 @@ internal static class StoredObjects
         }
     }
 
-    /// <summary>Also succeeds if another program has just deleted the object.</summary>
+    /// <summary>Deletes an object. Also succeeds if another program has just deleted it.</summary>
     public static async Task DestroyAsync(this StandingLogin login, ulong handle, CancellationToken cancel)
     {
         try
@@ -38,6 +38,7 @@ internal static class StoredObjects
         }
     }
 
+    /// <summary>Like <see cref="StandingLogin.AskAsync"/>, for an operation without a result.</summary>
     public static Task DoAsync(this StandingLogin login, Func<HsmSession, Task> operation, CancellationToken cancel) =>
         login.AskAsync(
             async session =>

@@ -13,7 +13,7 @@ internal static class Awaiting
 
     public static ConfiguredValueTaskAwaitable<T> InContext<T>(this ValueTask<T> task) => task.ConfigureAwait(OwnThreads.AreCurrent);
 
-    /// <summary>Also ignores the task's failure.</summary>
+    /// <summary>Like <see cref="InContext(Task)"/>, but does not throw if the task fails or is cancelled.</summary>
     public static ConfiguredTaskAwaitable InContextQuietly(this Task task) =>
         task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | (OwnThreads.AreCurrent ? ConfigureAwaitOptions.ContinueOnCapturedContext : 0));
 }

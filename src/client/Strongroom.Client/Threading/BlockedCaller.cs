@@ -8,9 +8,6 @@ internal sealed class BlockedCaller
 {
     private static readonly object HasLeft = new();
 
-    [ThreadStatic]
-    private static IWaker? _wakerOfThread;
-
     // Creating an event would cost more than the wait. A ManualResetEventSlim wakes its thread under a lock, on which that thread then blocks.
     [ThreadStatic]
     private static AutoResetEvent? _eventOfThread;
@@ -30,14 +27,13 @@ internal sealed class BlockedCaller
     }
 
     /// <summary>Told of each caller that this thread wakes.</summary>
-    public static IWaker? WakerOfThread
-    {
-        set => _wakerOfThread = value;
-    }
+    [field: ThreadStatic]
+    public static IWaker? WakerOfThread { get; set; }
 
+    /// <summary>Ends <see cref="Wait"/>. This thread's waker, if any, delays requests until the caller runs.</summary>
     public void Wake()
     {
-        var waker = _wakerOfThread;
+        var waker = WakerOfThread;
         waker?.Waking();
         if (Interlocked.Exchange(ref _meeting, waker) == HasLeft)
         {
@@ -69,7 +65,8 @@ internal sealed class BlockedCaller
         }
         finally
         {
-            (Interlocked.Exchange(ref _meeting, HasLeft) as IWaker)?.Awake();
+            var waker = Interlocked.Exchange(ref _meeting, HasLeft) as IWaker;
+            waker?.Awake(); // Lets it send the requests that it has delayed for this thread.
         }
     }
 }

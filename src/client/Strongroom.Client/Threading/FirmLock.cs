@@ -12,7 +12,7 @@ internal readonly ref struct FirmLock
     {
         _monitor = monitor;
         var isInterrupted = false;
-        while (true)
+        while (true) // Repeats only if an interrupt has ended the wait.
         {
             try
             {

@@ -24,7 +24,7 @@ internal sealed class Gate
     public async Task<bool> TryEnterAsync(TimeSpan within, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        var turn = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var entered = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_waiting)
         {
             if (TryEnter())
@@ -32,12 +32,12 @@ internal sealed class Gate
                 return true;
             }
 
-            _waiting.Enqueue(turn);
+            _waiting.Enqueue(entered);
         }
 
-        using var timer = OwnThreads.Time.CreateTimer(_ => turn.TrySetResult(false), null, within, Timeout.InfiniteTimeSpan);
-        using var cancelling = cancel.Register(() => turn.TrySetCanceled(cancel));
-        return await turn.Task.InContext();
+        using var timer = OwnThreads.Time.CreateTimer(_ => entered.TrySetResult(false), null, within, Timeout.InfiniteTimeSpan);
+        using var cancelling = cancel.Register(() => entered.TrySetCanceled(cancel));
+        return await entered.Task.InContext();
     }
 
     public void Leave()

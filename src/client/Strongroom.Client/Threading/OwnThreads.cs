@@ -14,9 +14,6 @@ internal sealed class OwnThreads : SynchronizationContext
     private static readonly TimeSpan IdleLifetime = TimeSpan.FromSeconds(20);
     private static readonly OwnThreads Context = new();
 
-    [ThreadStatic]
-    private static bool _isBlockingCaller;
-
     // Guards itself and the two fields below, and wakes idle threads.
     private readonly Queue<(SendOrPostCallback Run, object? State)> _work = new();
     private int _idle;
@@ -25,7 +22,8 @@ internal sealed class OwnThreads : SynchronizationContext
     public static bool AreCurrent => Current == Context;
 
     /// <summary>Whether this is a thread of the program that will block until its call ends. It can send the request itself.</summary>
-    public static bool IsBlockingCaller => _isBlockingCaller;
+    [field: ThreadStatic]
+    public static bool IsBlockingCaller { get; private set; }
 
     public static TimeProvider Time => AreCurrent ? OwnTimers.Shared : TimeProvider.System;
 
@@ -33,14 +31,14 @@ internal sealed class OwnThreads : SynchronizationContext
     public static T Block<T>(Func<Task<T>> call)
     {
         Task<T> task;
-        _isBlockingCaller = true;
+        IsBlockingCaller = true;
         try
         {
             task = Enter(call);
         }
         finally
         {
-            _isBlockingCaller = false;
+            IsBlockingCaller = false;
         }
 
         if (!task.IsCompleted)
@@ -66,7 +64,7 @@ internal sealed class OwnThreads : SynchronizationContext
     /// <summary>Runs a function on the calling thread, in this context.</summary>
     public static T Enter<T>(Func<T> function)
     {
-        var before = Current;
+        var previousContext = Current;
         SetSynchronizationContext(Context);
         try
         {
@@ -74,7 +72,7 @@ internal sealed class OwnThreads : SynchronizationContext
         }
         finally
         {
-            SetSynchronizationContext(before);
+            SetSynchronizationContext(previousContext);
         }
     }
 
@@ -127,7 +125,7 @@ internal sealed class OwnThreads : SynchronizationContext
         return task;
     }
 
-    // Only one thread is woken at a time, and it wakes the next one. So a burst of short work needs few threads.
+    // Wakes or starts one thread if work waits. That thread wakes the next, so short bursts need few threads.
     private void WakeOne()
     {
         if (_isWaking || _work.Count == 0)

@@ -82,7 +82,7 @@ internal sealed class OwnTimers : TimeProvider
             }
         }
 
-        /// <summary>Queues the callback if the timer is due. Returns when it is due next.</summary>
+        /// <summary>Queues the callback if the timer is due. Returns the next due time, or Never.</summary>
         public long FireIfDue(long now)
         {
             if (_due <= now)

@@ -32,7 +32,7 @@ internal sealed class ApprovedRetention(ClusterView state)
         }
         catch (Exception failure) when (SharedJson.IsMalformed(failure))
         {
-            return AuditRetention.Default; // Nothing checks the record while there is no quorum.
+            return AuditRetention.Default; // A record that was written without a quorum was never validated.
         }
     }
 

@@ -130,13 +130,14 @@ public sealed class AuditLog : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Like <see cref="SettleAsync()"/>, and also makes the events durable up to a position.</summary>
+    /// <summary>Writes the events like <see cref="SettleAsync()"/>, and fsyncs them up to a position.</summary>
     /// <param name="durable">The value from <see cref="Append"/>; 0 if there was no management event.</param>
     /// <exception cref="AuditFailedException">The log can't be written. No reply may be sent.</exception>
     public ValueTask SettleAsync(long durable)
     {
         var settled = SettleAsync();
-        return durable == 0 || _options.Mode == AuditMode.Durable ? settled : _sync.WaitAsync(durable);
+        var needsFurtherSync = durable != 0 && _options.Mode != AuditMode.Durable;
+        return needsFurtherSync ? _sync.WaitAsync(durable) : settled;
     }
 
     public AuditStatus ReadStatus()
@@ -273,6 +274,7 @@ public sealed class AuditLog : IAsyncDisposable
         }
     }
 
+    // One round of the background loop: frees space, signs and stores a head, fsyncs, raises alarms and compresses.
     private async Task TickAsync()
     {
         _writer.CheckFile();
@@ -300,7 +302,8 @@ public sealed class AuditLog : IAsyncDisposable
             return;
         }
 
-        if (_directory.Expired(newest => _passed.IsOver(newest + keep, keep), _options.Clock.GetUtcNow()) is { } cut)
+        bool IsExpired(DateTimeOffset newestEvent) => _passed.IsOver(newestEvent + keep, keep);
+        if (_directory.Expired(IsExpired, _options.Clock.GetUtcNow()) is { } cut)
         {
             await CutAsync(cut);
         }

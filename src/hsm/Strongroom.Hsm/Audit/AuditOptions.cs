@@ -104,10 +104,10 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
 
     private AuditRetention InEffect => Approved?.Find() is { } approved ? _configured.AtLeast(approved) : _configured;
 
-    /// <summary>Returns options that use the approved retention for as long as their own would keep less.</summary>
+    /// <summary>Returns options that keep at least as many events as the approved retention does.</summary>
     internal AuditOptions AtLeast(ApprovedRetention approved)
     {
-        AuditOptions bound = this with { Approved = approved };
-        return bound with { OpenedSegmentBytes = bound.InEffect.SegmentBytes }; // Fixed while the log is open.
+        AuditOptions withApproved = this with { Approved = approved };
+        return withApproved with { OpenedSegmentBytes = withApproved.InEffect.SegmentBytes };
     }
 }

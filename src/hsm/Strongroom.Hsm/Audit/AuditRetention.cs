@@ -14,10 +14,10 @@ internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long 
     /// <summary>Parses the member "audit" of hsm.json. Missing values get their defaults.</summary>
     public static AuditRetention Of(JsonNode? audit) =>
         new(
-            (int?)audit?["keepDays"] is { } days ? TimeSpan.FromDays(days) : null,
-            audit?["whenFull"] is { } full ? Enum.Parse<AuditFull>(full.ToString(), ignoreCase: true) : null,
-            ((int?)audit?["capacityMiB"] * MiB) ?? Default.Capacity,
-            Math.Max(MiB, ((int?)audit?["segmentMiB"] * MiB) ?? Default.SegmentBytes) // No HSM has checked the record.
+            Keep: (int?)audit?["keepDays"] is { } days ? TimeSpan.FromDays(days) : null,
+            WhenFull: audit?["whenFull"] is { } full ? Enum.Parse<AuditFull>(full.ToString(), ignoreCase: true) : null,
+            Capacity: ((int?)audit?["capacityMiB"] * MiB) ?? Default.Capacity,
+            SegmentBytes: Math.Max(MiB, ((int?)audit?["segmentMiB"] * MiB) ?? Default.SegmentBytes) // The value was never validated.
         );
 
     /// <summary>Whether these settings can lose an event that the other settings would keep.</summary>
@@ -34,8 +34,9 @@ internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long 
             return false;
         }
 
-        // The log reserves and deletes whole segments, so larger ones leave less room for old events.
         bool losesSameEvents = WhenFull == other.WhenFull || (WhenFull is null && other.WhenFull == AuditFull.RemoveOldest);
+
+        // The log reserves and deletes whole segments, so larger ones leave less room for old events.
         return !losesSameEvents || Capacity < other.Capacity || SegmentBytes > other.SegmentBytes;
     }
 
@@ -55,7 +56,7 @@ internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long 
         );
     }
 
-    /// <summary>Completes the sentence "keep the audit logs".</summary>
+    /// <summary>Describes the settings, as text that follows the words "keep the audit logs".</summary>
     public string Describe()
     {
         string time = Keep is { } keep ? $"for {keep.Days} days" : "without a time limit";

@@ -3,10 +3,8 @@ using Strongroom.Audit;
 
 namespace Strongroom.Hsm.Audit;
 
-/// <summary>
-/// Decides which events are only counted, so that they can't use up the log. These events change no key, user or setting. Guarded by the gate of the log's
-/// writer.
-/// </summary>
+// Decides which events are only counted, so that they can't use up the log. These events change no key, user or
+// setting. Guarded by the gate of the log's writer.
 internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
 {
     private const long MaxPerDay = 10_000;
@@ -28,14 +26,15 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
     /// <summary>Returns true if the event was counted, and must not be written.</summary>
     public bool TryCount(in AuditEvent e)
     {
-        bool isCounted = e.Subject.Role == Role.None ? IsCountedWithoutLogin(e) : room.IsFull && IsCountedInReserve(e);
+        bool isLoggedIn = e.Subject.Role != Role.None;
+        bool isCounted = isLoggedIn ? room.IsFull && IsCountedInReserve(e) : IsCountedWithoutLogin(e);
         if (isCounted)
         {
             _counts[e.Operation] = _counts.GetValueOrDefault(e.Operation) + 1;
             return true;
         }
 
-        return e.Subject.Role != Role.None && IsRefusal(e.Result) && TryCountRefusal(e.Subject.User, e.Operation);
+        return isLoggedIn && IsRefusal(e.Result) && TryCountRefusal(e.Subject.User, e.Operation);
     }
 
     /// <summary>Returns the counts since the last call. Empty if nothing was counted.</summary>
@@ -69,11 +68,11 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
     private bool TryCountRefusal(string user, AuditOperation operation)
     {
         bool isKmsUse = operation is AuditOperation.SealData or AuditOperation.OpenData or AuditOperation.UseKeyToken;
-        var kind = (user, IsUse: RecordQueue.IsUse(operation) || isKmsUse);
-        if (!_refusals.TryGetValue(kind, out Allowance? allowance))
+        var allowanceKey = (user, IsUse: RecordQueue.IsUse(operation) || isKmsUse);
+        if (!_refusals.TryGetValue(allowanceKey, out Allowance? allowance))
         {
             allowance = new(options);
-            _refusals[kind] = allowance;
+            _refusals[allowanceKey] = allowance;
         }
 
         if (allowance.TryTake())
@@ -85,7 +84,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
         return true;
     }
 
-    // Whether an event is only counted instead of logged. Logging it uses up part of its daily allowance.
+    // Whether an event without a login is only counted. If it is logged instead, it uses up some daily allowance.
     private bool IsCountedWithoutLogin(in AuditEvent e)
     {
         bool needsNoKey = IsOfSession(e.Operation) || e.Operation is AuditOperation.Digest or AuditOperation.GenerateRandom or AuditOperation.SeedRandom;

@@ -53,11 +53,10 @@ internal readonly record struct KeyUserEvent(AuditOperation Operation)
 /// <summary>An event that creates or exports a key.</summary>
 internal readonly record struct MechanismEvent(AuditOperation Operation)
 {
-    /// <param name="second">See <see cref="AuditEvent.SecondKey"/>.</param>
-    public AuditEvent Of(AuditSubject who, Rv result, SessionId session, ulong? mechanism, ObjectHandle key, ObjectHandle second, string? detail = null) =>
+    public AuditEvent Of(AuditSubject who, Rv result, SessionId session, ulong? mechanism, ObjectHandle key, ObjectHandle secondKey, string? detail = null) =>
         new KeyEvent(Operation).Of(who, result, key, detail, session) with
         {
             Mechanism = mechanism,
-            SecondKey = second,
+            SecondKey = secondKey,
         };
 }

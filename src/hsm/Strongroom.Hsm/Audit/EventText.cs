@@ -6,7 +6,7 @@ namespace Strongroom.Hsm.Audit;
 /// <summary>The detail of an event has a maximum length, so a longer text takes several events.</summary>
 internal static class EventText
 {
-    /// <summary>Splits a text after spaces where it can. The parts together are the whole text.</summary>
+    /// <summary>Splits a text into parts that each fit into one event, after a space if possible.</summary>
     public static IEnumerable<string> Split(string text)
     {
         byte[] buffer = new byte[RecordLayout.MaxTextLength];

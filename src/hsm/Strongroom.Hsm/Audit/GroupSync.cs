@@ -19,13 +19,12 @@ internal sealed class GroupSync : IDisposable
         _thread.Start();
     }
 
-    /// <summary>Number of fsync calls.</summary>
     public long Rounds { get; private set; }
 
     /// <summary>Completes when everything up to this position is durable.</summary>
-    public ValueTask WaitAsync(long ordinal)
+    public ValueTask WaitAsync(long position)
     {
-        if (Volatile.Read(ref _durable) >= ordinal)
+        if (Volatile.Read(ref _durable) >= position)
         {
             return ValueTask.CompletedTask;
         }
@@ -52,6 +51,7 @@ internal sealed class GroupSync : IDisposable
 
     private static TaskCompletionSource NewRound() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    // The thread's loop: one fsync for each group of waiters. After Dispose, it ends when nobody waits.
     private void Run()
     {
         while (true)

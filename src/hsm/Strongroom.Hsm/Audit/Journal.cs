@@ -14,11 +14,9 @@ internal sealed class Journal(AuditLog? log)
     /// <summary>The detail of a login event for a password that was checked outside a login.</summary>
     public const string PasswordCheck = "password check";
 
-    [ThreadStatic]
-    private static int _managementEvents;
-
     /// <summary>Number of events that this thread has logged and that must be fsynced before a reply.</summary>
-    public static int ManagedByThisThread => _managementEvents;
+    [field: ThreadStatic]
+    public static int ManagedByThisThread { get; private set; }
 
     /// <summary>Whether there is a log. Only tests of the module without a process have none.</summary>
     public bool IsKept => log is not null;
@@ -53,8 +51,7 @@ internal sealed class Journal(AuditLog? log)
         UseWithDigest(who, session, use, mechanism, key, result, isSigned ? digest : default, detail);
     }
 
-    /// <summary>Logs an operation in several parts, whose digest was computed on the way.</summary>
-    /// <param name="digest">SHA-256, or empty.</param>
+    /// <summary>Logs the use of a key with the SHA-256 of its data, or none, as after a multi-part operation.</summary>
     public void UseWithDigest(
         AuditSubject who,
         SessionId session,
@@ -104,7 +101,7 @@ internal sealed class Journal(AuditLog? log)
             caller.AuditedUpTo(log.Append(e with { Detail = part }));
         }
 
-        _managementEvents++;
+        ManagedByThisThread++;
     }
 
     /// <summary>Logs a management event for the caller's user. Only for requests that can't end the login.</summary>

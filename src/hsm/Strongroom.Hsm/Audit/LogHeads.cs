@@ -16,7 +16,7 @@ internal sealed class LogHeads(AuditOptions options, IAuditSigner signer, IAudit
     /// <summary>The newest head in the cluster's store.</summary>
     public AuditHead? Kept => _kept;
 
-    /// <inheritdoc cref="AuditLog.SignHeadAsync"/>
+    /// <summary>Signs a new head if there are new events. Returns the newest head.</summary>
     public async Task<AuditHead?> SignAsync(CancellationToken cancel)
     {
         await _signing.WaitAsync(cancel);
@@ -29,7 +29,7 @@ internal sealed class LogHeads(AuditOptions options, IAuditSigner signer, IAudit
         return _newest;
     }
 
-    /// <summary>Stores the newest head in the cluster's store.</summary>
+    /// <summary>Stores the newest head in the cluster's store. A failure is only reported as a notice.</summary>
     public async Task KeepAsync(CancellationToken cancel)
     {
         if (_newest is not { } head || head == _kept)
@@ -51,6 +51,7 @@ internal sealed class LogHeads(AuditOptions options, IAuditSigner signer, IAudit
 
     public void Dispose() => _signing.Dispose();
 
+    // Signs the chain's present value, and writes the signature to the log as a head.
     private AuditHead Sign()
     {
         var mark = writer.WriteMark();

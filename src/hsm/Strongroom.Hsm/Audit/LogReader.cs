@@ -48,8 +48,8 @@ internal sealed class LogReader(string directory, LogWriter writer)
         }
     }
 
-    // Returns null if the segment was deleted or can't be parsed. written is null unless it is the open segment.
-    private AuditSegment? Describe(uint number, long? written)
+    // Returns null if the segment was deleted or can't be parsed. Only the open segment has a writtenBytes.
+    private AuditSegment? Describe(uint number, long? writtenBytes)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
@@ -57,11 +57,12 @@ internal sealed class LogReader(string directory, LogWriter writer)
             {
                 var compressed = !File.Exists(Path.Combine(directory, LogFiles.NameOf(number, compressed: false)));
                 var path = Path.Combine(directory, LogFiles.NameOf(number, compressed));
-                var bytes = written ?? new FileInfo(path).Length;
+                var bytes = writtenBytes ?? new FileInfo(path).Length;
                 using var reader = SegmentReader.Open(path);
-                return reader.Next() == SegmentStep.Record && RecordReader.Read(reader.Record) is OpeningRecord opening
-                    ? new AuditSegment(number, bytes, compressed, written is null, opening.FirstSequence, opening.Time)
-                    : new AuditSegment(number, bytes, compressed, written is null, 0, default); // damaged, but readers should see it anyway
+
+                // A damaged segment has no opening record, but readers should see it anyway.
+                var opening = reader.Next() == SegmentStep.Record ? RecordReader.Read(reader.Record) as OpeningRecord : null;
+                return new AuditSegment(number, bytes, compressed, IsFinished: writtenBytes is null, opening?.FirstSequence ?? 0, opening?.Time ?? default);
             }
             catch (FileNotFoundException) { } // It may just have been compressed, so look again.
             catch (AuditFormatException)

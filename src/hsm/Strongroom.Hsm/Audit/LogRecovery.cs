@@ -20,7 +20,7 @@ internal sealed record LogRecovery(
     public static LogRecovery Nothing { get; } = new(0, 0, 1, 0, RecordLayout.Origin, StoppedCleanly: true, 0, Guid.Empty, HasStoredHead: false);
 
     /// <summary>Finds the end of the existing log, and whether it contains the head in the cluster's store.</summary>
-    public static LogRecovery Read(string directory, AuditHead? stored)
+    public static LogRecovery Read(string directory, AuditHead? storedHead)
     {
         var files = LogFiles.Segments(directory);
         var emptyAtEnd = files.Reverse().TakeWhile(file => new FileInfo(file.Path).Length == 0);
@@ -36,13 +36,13 @@ internal sealed record LogRecovery(
         }
 
         // Under load, the newest head in the store may belong to an earlier segment.
-        var last = ReadSegment(files[^1], stored);
+        var last = ReadSegment(files[^1], storedHead);
         var hasStoredHead = last.HasStoredHead;
-        for (var i = files.Count - 2; i >= 0 && !hasStoredHead && stored?.Sequence <= last.Sequence; i--)
+        for (var i = files.Count - 2; i >= 0 && !hasStoredHead && storedHead?.Sequence <= last.Sequence; i--)
         {
-            var earlier = ReadSegment(files[i], stored);
+            var earlier = ReadSegment(files[i], storedHead);
             hasStoredHead = earlier.HasStoredHead;
-            if (earlier.FirstSequence <= stored.Sequence)
+            if (earlier.FirstSequence <= storedHead.Sequence)
             {
                 break; // Older segments end before the head.
             }
@@ -54,7 +54,8 @@ internal sealed record LogRecovery(
         };
     }
 
-    private static LogRecovery ReadSegment(SegmentFile file, AuditHead? stored)
+    // Follows a segment's hash chain to its last valid record, and looks for the stored head on the way.
+    private static LogRecovery ReadSegment(SegmentFile file, AuditHead? storedHead)
     {
         using var reader = SegmentReader.Open(file.Path);
         if (reader.Next() != SegmentStep.Record || RecordReader.TryRead(reader.Record) is not OpeningRecord opening)
@@ -67,11 +68,11 @@ internal sealed record LogRecovery(
         var chain = new LogChain(opening.Before);
         var sequence = opening.FirstSequence - 1;
         var stoppedCleanly = false;
-        var hasStoredHead = stored?.Chain == chain.Value;
+        var hasStoredHead = storedHead?.Chain == chain.Value;
         var step = SegmentStep.Record;
         while (step == SegmentStep.Record && chain.TryFollow(reader.Record))
         {
-            hasStoredHead |= stored?.Chain == chain.Value;
+            hasStoredHead |= storedHead?.Chain == chain.Value;
             switch (RecordReader.TryRead(reader.Record))
             {
                 case EventRecord e:

@@ -13,7 +13,7 @@ internal sealed partial record LogSegment(uint Number, string Path, SafeFileHand
     /// <summary>The bytes that a full log reserves for running operations, management and refusal counts.</summary>
     public static long MarginOf(long segmentBytes) => Math.Min(1 << 20, segmentBytes / 8);
 
-    /// <summary>The reason why events written to this file would be lost (it was removed, renamed or truncated); null if the file is intact.</summary>
+    /// <summary>Returns a message if the file was removed, renamed or truncated. Null if it is intact.</summary>
     public string? Damage(long written)
     {
         if (PresentPathOf(File) != _openedPath)
@@ -24,8 +24,7 @@ internal sealed partial record LogSegment(uint Number, string Path, SafeFileHand
         return IsCut(written) ? $"{Path} was truncated while this HSM wrote to it" : null;
     }
 
-    /// <summary>Whether the file is shorter than the written data.</summary>
-    /// <remarks>Avoids fstat: after it, Linux 6.13 and later must record a new timestamp at the next write.</remarks>
+    // Uses lseek, because after fstat Linux 6.13 and later must record a new timestamp at the next write.
     public bool IsCut(long written) => lseek(File, 0, FromEnd) < written;
 
     // The open file's present path; for a removed file it ends in "(deleted)" (proc(5)).

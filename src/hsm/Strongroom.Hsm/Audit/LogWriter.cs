@@ -27,7 +27,7 @@ internal sealed class LogWriter : IDisposable
     private volatile bool _admits = true;
 
     /// <param name="signer">Its key is named in the opening record of each segment.</param>
-    /// <param name="found">The end of the existing log. The new segment continues there.</param>
+    /// <param name="recovery">The end of the existing log. The new segment continues there.</param>
     /// <param name="storedHead">The newest head in the cluster's store. It can be newer than the end of the log on disk.</param>
     /// <param name="segmentEnded">Called when a segment is finished. It must not block.</param>
     public LogWriter(
@@ -35,7 +35,7 @@ internal sealed class LogWriter : IDisposable
         IAuditSigner signer,
         SegmentDirectory directory,
         LogDamage damage,
-        LogRecovery found,
+        LogRecovery recovery,
         AuditHead? storedHead,
         Action segmentEnded
     )
@@ -45,15 +45,15 @@ internal sealed class LogWriter : IDisposable
         _directory = directory;
         _damage = damage;
         _segmentEnded = segmentEnded;
-        Reboot = Math.Max(found.Reboot, storedHead?.Reboot ?? 0) + 1;
-        _queue = new RecordQueue(options, Math.Max(found.Sequence, storedHead?.Sequence ?? 0));
-        _files = new SegmentFiles(options.Directory, directory, damage, found.Segment + 1);
-        _chain = new LogChain(found.Chain);
+        Reboot = Math.Max(recovery.Reboot, storedHead?.Reboot ?? 0) + 1;
+        _queue = new RecordQueue(options, Math.Max(recovery.Sequence, storedHead?.Sequence ?? 0));
+        _files = new SegmentFiles(options.Directory, directory, damage, recovery.Segment + 1);
+        _chain = new LogChain(recovery.Chain);
         lock (_writing)
         {
             lock (_queue.Gate)
             {
-                Open(found.Chain);
+                Open(recovery.Chain);
             }
         }
     }
@@ -61,7 +61,6 @@ internal sealed class LogWriter : IDisposable
     /// <summary>Number of times that the log has been opened.</summary>
     public uint Reboot { get; }
 
-    /// <summary>Whether operations are allowed.</summary>
     public bool Admits => _admits;
 
     /// <summary>Whether the log's capacity prevents the next segment. False if only the disk lacks the space.</summary>
@@ -133,7 +132,7 @@ internal sealed class LogWriter : IDisposable
             return null;
         }
 
-        PrepareNext(); // the background loop has not tried this since the segment began
+        PrepareNext(); // The background loop has not yet tried to create the next segment.
         return TryReserve(claim, textBytes);
     }
 
@@ -168,15 +167,15 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    /// <returns>The value of <see cref="Appended"/> after the event.</returns>
+    /// <summary>Queues an event, and makes room if needed. Returns <see cref="Appended"/> after the event.</summary>
     /// <exception cref="AuditFailedException">There is no space, not even in the reserve.</exception>
     public long Append(in AuditEvent e)
     {
         var time = AuditTime.ToMicroseconds(_options.Clock.GetUtcNow());
         while (true)
         {
-            var end = _queue.TryAppend(e, time, out var isLow);
-            if (isLow)
+            var end = _queue.TryAppend(e, time, out var needsNextSegment);
+            if (needsNextSegment)
             {
                 PrepareNext(); // normally the background loop has done this already
             }
@@ -248,8 +247,7 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    /// <summary>Fsyncs everything that was appended so far. Only the fsync thread may call it.</summary>
-    /// <returns>The position up to which the log is durable.</returns>
+    /// <summary>Fsyncs all appended records, and returns the durable position. Only for the fsync thread.</summary>
     public long MakeDurable()
     {
         _damage.ThrowIfFound(); // after a failed fsync, the next one succeeds although the data is lost
@@ -410,8 +408,8 @@ internal sealed class LogWriter : IDisposable
         return true;
     }
 
-    // Call it with both locks held. Writes the first bytes of a segment.
-    private void Open(AuditDigest before)
+    // Writes the first bytes of a segment. Call it with both locks held.
+    private void Open(AuditDigest previousChain)
     {
         var bytes = new byte[RecordLayout.Magic.Length + RecordLayout.MaxSize];
         RecordLayout.Magic.CopyTo(bytes);
@@ -421,14 +419,14 @@ internal sealed class LogWriter : IDisposable
             Reboot,
             _queue.LastSequence + 1,
             _options.Clock.GetUtcNow(),
-            before,
+            previousChain,
             _signer.PublicKeySha256,
             _options.HostBoot,
             _options.Cluster,
             _options.Hsm
         );
         var length = RecordWriter.Opening(bytes.AsSpan(RecordLayout.Magic.Length), opening);
-        _chain = new LogChain(before);
+        _chain = new LogChain(previousChain);
         _chain.Extend(bytes.AsSpan(RecordLayout.Magic.Length, length));
         Write(bytes.AsSpan(0, RecordLayout.Magic.Length + length));
         _queue.BeginSegment(_files.Position, _files.Current.Room, _files.HasNext);

@@ -55,12 +55,11 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
 
     public static byte[] NewBuffer() => GC.AllocateUninitializedArray<byte>(BufferSize, pinned: true);
 
-    /// <param name="time">The time in microseconds.</param>
-    /// <param name="isLow">Whether the next segment is needed now.</param>
+    /// <summary>Queues an event, or only counts it if it must not use up the log.</summary>
     /// <returns>The value of <see cref="Appended"/> after the event; null if there is no space.</returns>
-    public long? TryAppend(in AuditEvent e, long time, out bool isLow)
+    public long? TryAppend(in AuditEvent e, long microseconds, out bool needsNextSegment)
     {
-        isLow = false;
+        needsNextSegment = false;
         lock (Gate)
         {
             if (Room.IsFull && options.WhenFull == AuditFull.Continue && IsUse(e.Operation))
@@ -79,8 +78,8 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
                 return null;
             }
 
-            Encode(e, time);
-            isLow = Room.IsLow;
+            Encode(e, microseconds);
+            needsNextSegment = Room.IsLow;
             return _appended;
         }
     }
@@ -111,16 +110,15 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
         }
     }
 
-    /// <summary>Returns the records for writing, and continues with an empty buffer.</summary>
-    /// <returns>The records, and the value of <see cref="Appended"/> after them.</returns>
-    public (byte[] Records, int Length, long End) Exchange(byte[] empty)
+    /// <summary>Takes the queued records for writing. End is the value of <see cref="Appended"/> after them.</summary>
+    public (byte[] Records, int Length, long End) Exchange(byte[] emptyBuffer)
     {
         lock (Gate)
         {
-            var full = (_buffer, _length, _appended);
-            _buffer = empty;
+            var queued = (_buffer, _length, _appended);
+            _buffer = emptyBuffer;
             _length = 0;
-            return full;
+            return queued;
         }
     }
 

@@ -21,12 +21,12 @@ internal sealed class RoomCuts(AuditOptions options, SegmentDirectory directory,
 
         // Prefer segments that the receivers and the backup repository have. At the limit, any oldest one will do.
         uint? lastInRepository = StoredReceipt.Read(options.Directory);
-        CutRecord? early = FindOldest(excess, options.Forwarded(), lastInRepository, mayLose: lastInRepository is null);
-        bool mustFree = early is null && isAtLimit;
-        return mustFree ? FindOldest(bytes: 1, lastEvent: ulong.MaxValue, lastInRepository, mayLose: true) : early;
+        CutRecord? preferredCut = FindOldest(excess, options.Forwarded(), lastInRepository, mayLose: lastInRepository is null);
+        bool mustFree = preferredCut is null && isAtLimit;
+        return mustFree ? FindOldest(bytes: 1, lastEvent: ulong.MaxValue, lastInRepository, mayLose: true) : preferredCut;
     }
 
-    // mayLose: whether segments that the backup repository lacks may be deleted too.
+    // Plans to delete the oldest segments that the backup repository has. With mayLose, others may be deleted too.
     private CutRecord? FindOldest(long bytes, ulong lastEvent, uint? lastInRepository, bool mayLose)
     {
         DateTimeOffset now = options.Clock.GetUtcNow();

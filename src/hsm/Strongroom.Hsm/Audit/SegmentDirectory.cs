@@ -76,12 +76,13 @@ internal sealed class SegmentDirectory : IDisposable
             }
             catch (IOException e) when (e is not SyncFailedException)
             {
-                _options.Notice($"audit: {e.Message}"); // the disk is full, and its file system writes changes to a new place
+                // On a full disk, a copy-on-write file system can't rewrite a file.
+                _options.Notice($"audit: {e.Message}");
             }
         }
     }
 
-    /// <summary>Finds finished segments that an administrator has moved away. Their space is free again.</summary>
+    /// <summary>Stops counting the space of finished segments that an administrator has moved away.</summary>
     public void ForgetMovedSegments()
     {
         var modified = Directory.GetLastWriteTimeUtc(_options.Directory);
@@ -98,7 +99,7 @@ internal sealed class SegmentDirectory : IDisposable
         _lastModified = modified;
     }
 
-    /// <summary>Adds a finished segment to the used space.</summary>
+    /// <summary>Counts a finished segment as used space, or updates its size after compression.</summary>
     public void Add(uint number)
     {
         var compressed = !File.Exists(PathOf(number, compressed: false));
@@ -106,9 +107,9 @@ internal sealed class SegmentDirectory : IDisposable
         var bytes = new FileInfo(file.Path).Length;
         lock (_closedLock)
         {
-            var before = _closed.GetValueOrDefault(number);
-            _closedBytes += bytes - (before?.Bytes ?? 0);
-            _closed[number] = new Closed(file, bytes) { Newest = before?.Newest };
+            var oldEntry = _closed.GetValueOrDefault(number);
+            _closedBytes += bytes - (oldEntry?.Bytes ?? 0);
+            _closed[number] = new Closed(file, bytes) { Newest = oldEntry?.Newest };
         }
     }
 
@@ -162,14 +163,14 @@ internal sealed class SegmentDirectory : IDisposable
     /// <summary>Compresses the oldest finished segment that is uncompressed. False if there is none.</summary>
     public bool CompressOne()
     {
-        if (ListClosed().FirstOrDefault(closed => !closed.File.Compressed) is not { } next)
+        if (ListClosed().FirstOrDefault(closed => !closed.File.Compressed) is not { } oldest)
         {
             return false;
         }
 
-        var target = PathOf(next.File.Number, compressed: true);
+        var target = PathOf(oldest.File.Number, compressed: true);
         var temporary = target + ".tmp";
-        using (var from = new FileStream(next.File.Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete))
+        using (var from = new FileStream(oldest.File.Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete))
         using (var to = new FileStream(temporary, FileMode.Create, FileAccess.Write))
         {
             using (var gzip = new GZipStream(to, CompressionLevel.Fastest, leaveOpen: true))
@@ -183,15 +184,15 @@ internal sealed class SegmentDirectory : IDisposable
 
         File.Move(temporary, target, overwrite: true);
         DiskSync.Directory(_options.Directory);
-        File.Delete(next.File.Path);
-        Add(next.File.Number); // Counts its new size.
+        File.Delete(oldest.File.Path);
+        Add(oldest.File.Number); // Counts its new size.
         return true;
     }
 
     /// <summary>Returns the record for deleting the leading segments whose events are all too old, or null.</summary>
     public CutRecord? Expired(Predicate<DateTimeOffset> isOld, DateTimeOffset now)
     {
-        Closed? last = null;
+        Closed? lastExpired = null;
         foreach (var closed in ListClosed())
         {
             closed.Newest ??= NewestTime(closed.File);
@@ -200,29 +201,28 @@ internal sealed class SegmentDirectory : IDisposable
                 break;
             }
 
-            last = closed;
+            lastExpired = closed;
         }
 
-        return last is not null && OpeningAfter(last.File.Number) is { } next
-            ? new CutRecord(last.File.Number, next.FirstSequence - 1, next.Before, now, "older than the configured retention")
+        return lastExpired is not null && OpeningAfter(lastExpired.File.Number) is { } next
+            ? new CutRecord(lastExpired.File.Number, next.FirstSequence - 1, next.Before, now, "older than the configured retention")
             : null;
     }
 
     /// <summary>Returns the record for deleting the oldest segments that free this many bytes, or null.</summary>
-    /// <param name="through">Events after this one must not be deleted.</param>
-    /// <param name="lastSegment">Segments after this one must not be deleted.</param>
-    public CutRecord? Oldest(long bytes, ulong through, uint lastSegment, DateTimeOffset now)
+    /// <remarks>The cut never goes beyond the given event or segment.</remarks>
+    public CutRecord? Oldest(long bytesToFree, ulong lastEvent, uint lastSegment, DateTimeOffset now)
     {
         CutRecord? cut = null;
         foreach (var closed in ListClosed().TakeWhile(segment => segment.File.Number <= lastSegment))
         {
-            if (bytes <= 0 || OpeningAfter(closed.File.Number) is not { } next || next.FirstSequence - 1 > through)
+            if (bytesToFree <= 0 || OpeningAfter(closed.File.Number) is not { } next || next.FirstSequence - 1 > lastEvent)
             {
                 break;
             }
 
             cut = new CutRecord(closed.File.Number, next.FirstSequence - 1, next.Before, now, "newer events needed the space");
-            bytes -= closed.Bytes;
+            bytesToFree -= closed.Bytes;
         }
 
         return cut;

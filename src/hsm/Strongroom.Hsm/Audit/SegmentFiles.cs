@@ -27,7 +27,7 @@ internal sealed class SegmentFiles : IDisposable
 
     public LogSegment Current { get; private set; }
 
-    /// <summary>Number of bytes that were written to it.</summary>
+    /// <summary>Number of bytes that were written to the open segment.</summary>
     public long Position { get; private set; }
 
     /// <summary>Number of write(2) calls.</summary>
@@ -68,9 +68,8 @@ internal sealed class SegmentFiles : IDisposable
         Writes++;
     }
 
-    /// <summary>Reserves the disk space of the next segment, if needed. Others can write meanwhile.</summary>
+    /// <summary>Creates the next segment if needed, and returns whether it exists. Writes can go on.</summary>
     /// <param name="bytesInUse">The number of bytes that the open segment will have used; null: all its space.</param>
-    /// <returns>Whether there is a next segment.</returns>
     public bool PrepareNext(long? bytesInUse = null)
     {
         try

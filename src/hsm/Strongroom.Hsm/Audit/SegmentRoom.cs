@@ -20,7 +20,6 @@ internal sealed class SegmentRoom(long segmentBytes)
     /// <summary>Whether the segment is used up to its reserve, and the next one could not be created.</summary>
     public bool IsFull { get; private set; }
 
-    /// <summary>Whether the next segment is needed now.</summary>
     public bool IsLow => Taken >= _fullAt && !IsFull;
 
     /// <summary>Whether there is space for one more record and for the one that ends the segment.</summary>
@@ -56,14 +55,11 @@ internal sealed class SegmentRoom(long segmentBytes)
 
     public void Release(int textBytes) => _reserved -= RoomFor(textBytes);
 
-    /// <param name="taken">Number of bytes that are already written to it.</param>
-    /// <param name="room">Its size in bytes.</param>
-    /// <param name="hasNext">Whether the following segment exists already.</param>
-    public void Begin(long taken, long room, bool hasNext)
+    public void Begin(long writtenBytes, long sizeInBytes, bool hasNextSegment)
     {
-        Taken = taken;
-        _room = room;
-        SetFullAt(hasNext);
+        Taken = writtenBytes;
+        _room = sizeInBytes;
+        SetFullAt(hasNextSegment);
     }
 
     /// <summary>Records whether the next segment exists. Without it, the log is full at the reserve.</summary>
@@ -79,9 +75,9 @@ internal sealed class SegmentRoom(long segmentBytes)
     private void SetFullAt(bool hasNext)
     {
         _fullAt = hasNext ? long.MaxValue : _room - LogSegment.MarginOf(segmentBytes);
-        IsFull &= Taken >= _fullAt; // This can only end the full state.
+        IsFull &= Taken >= _fullAt; // Clears IsFull if there is room again, but never sets it.
     }
 
-    // Whether this many eighths of the reserve are still free after these further bytes.
+    // Whether this many eighths of the reserve would still be free after writing afterBytes more.
     private bool LeavesOfReserve(int eighths, int afterBytes) => _room - Taken - _reserved - afterBytes >= LogSegment.MarginOf(segmentBytes) * eighths / 8;
 }

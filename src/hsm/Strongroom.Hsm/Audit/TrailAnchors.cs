@@ -52,13 +52,13 @@ public sealed class TrailAnchors
         reader.ReadStartArray();
         reader.ReadInt32(); // The format.
         return new(
-            record.Path[Prefix.Length..],
-            reader.ReadTextString(),
-            reader.ReadTextString(),
-            reader.ReadUInt64(),
-            AuditTime.FromMicroseconds(reader.ReadInt64()),
-            AuditDigest.From(reader.ReadByteString()),
-            AuditDigest.From(reader.ReadByteString())
+            Log: record.Path[Prefix.Length..],
+            Machine: reader.ReadTextString(),
+            Hsm: reader.ReadTextString(),
+            Sequence: reader.ReadUInt64(),
+            Time: AuditTime.FromMicroseconds(reader.ReadInt64()),
+            Previous: AuditDigest.From(reader.ReadByteString()),
+            Mark: AuditDigest.From(reader.ReadByteString())
         );
     }
 

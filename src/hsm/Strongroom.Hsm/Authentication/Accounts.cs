@@ -67,15 +67,12 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
         // Then check again and delete. The mandate is not checked, because the caller's own login may just have ended.
         Outcome<UserRecord> deleted = await committer.TryAsync(
-            view =>
-                ProposeChange(
-                    user,
-                    current => RefuseOwner(current) ?? RefuseLastAdmin(view, current) ?? NeededForQuorum(view, current),
-                    current => Proposal.Write<Outcome<UserRecord>>(current, Change.Delete(user.Path))
-                ),
+            view => ProposeChange(user, current => RefuseOwner(current) ?? RefuseLastAdmin(view, current) ?? NeededForQuorum(view, current), Delete),
             cancel
         );
         return deleted.WithoutValue();
+
+        Proposal<Outcome<UserRecord>> Delete(UserRecord current) => Proposal.Write<Outcome<UserRecord>>(current, Change.Delete(user.Path));
     }
 
     /// <summary>Sets a password, unlocks the user, and ends all logins of the user.</summary>
@@ -161,35 +158,32 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
         byte[] hash = await HashAsync(password, cancel);
         var admin = new UserRecord(DrawId(), unactivated.Name, Role.Admin, hash, RandomNumber.Draw());
-        Outcome<UserRecord> activated = await committer.TryAsync(
-            _ =>
-                _users.Find(Role.UnactivatedAdmin, unactivated.Name) is null
-                    ? Refuse(Refusals.AlreadyActive)
-                    : Proposal.Write<Outcome<UserRecord>>(admin, Change.Delete(unactivated.Path), Change.Put(admin.Path, admin.Write())),
-            cancel
-        );
-        return activated.WithoutValue();
+        return (await committer.TryAsync(Propose, cancel)).WithoutValue();
+
+        // Checks again, because another request may have activated the cluster meanwhile.
+        Proposal<Outcome<UserRecord>> Propose(ISealedView _) =>
+            _users.Find(Role.UnactivatedAdmin, unactivated.Name) is null
+                ? Refuse(Refusals.AlreadyActive)
+                : Proposal.Write<Outcome<UserRecord>>(admin, Change.Delete(unactivated.Path), Change.Put(admin.Path, admin.Write()));
     }
 
     /// <summary>Registers the key with which a user approves operations. The caller must have verified that the user has the private key.</summary>
     public async ValueTask<Outcome> RegisterQuorumKeyAsync(Mandate mandate, Login login, ReadOnlyMemory<byte> key, CancellationToken cancel)
     {
-        Outcome<UserRecord> registered = await committer.TryAsync(
-            mandate,
-            view =>
-            {
-                if (_users.Find(login.User) is not { } user || !login.IsOf(user))
-                {
-                    return Refuse(Refusals.LoginEnded);
-                }
+        return (await committer.TryAsync(mandate, Propose, cancel)).WithoutValue();
 
-                return user.MultiFactor && !user.TokenKey.Span.SequenceEqual(key.Span)
-                    ? Refuse(Refusals.TokenKeyDiffers)
-                    : WriteWithKey(view, user with { TokenKey = key, Approves = true });
-            },
-            cancel
-        );
-        return registered.WithoutValue();
+        Proposal<Outcome<UserRecord>> Propose(ISealedView view)
+        {
+            if (_users.Find(login.User) is not { } user || !login.IsOf(user))
+            {
+                return Refuse(Refusals.LoginEnded);
+            }
+
+            // Approvals and the second factor use the same key.
+            return user.MultiFactor && !user.TokenKey.Span.SequenceEqual(key.Span)
+                ? Refuse(Refusals.TokenKeyDiffers)
+                : WriteWithKey(view, user with { TokenKey = key, Approves = true });
+        }
     }
 
     /// <summary>Turns a user's second factor on with this key, or off. Ends all logins of the user.</summary>
@@ -246,7 +240,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         }
     }
 
-    /// <summary>Returns why the cluster can't get this user, or null.</summary>
+    /// <summary>Returns why this user can't be created, or null if it can.</summary>
     public Cause? RefuseNew(string name, Role role)
     {
         if (_users.Find(role, name) is not null)
@@ -288,7 +282,6 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     public Proposal<Outcome<UserRecord>> WriteWithKey(ISealedView view, UserRecord user) =>
         user.Approves && Approvers.WouldShareKey(user, _users, view) ? Refuse(Refusals.ApprovalKeyInUse) : Write(user);
 
-    /// <summary>Returns the admin or crypto-user with this name, or null.</summary>
     public UserRecord? Named(string name, Role role) => role is Role.Admin or Role.CryptoUser ? _users.FindTyped(role, name) : null;
 
     /// <summary>Changes the user's present record, unless the user was deleted or there is a refusal.</summary>
@@ -304,7 +297,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
     public static Proposal<Outcome<UserRecord>> EndLogins(UserRecord user) => Write(user with { Generation = RandomNumber.Draw() });
 
-    /// <summary>Returns why a quorum can't do without this user, or null if it can.</summary>
+    /// <summary>Returns a refusal if a quorum would have too few approvers without this user. Else null.</summary>
     public Cause? NeededForQuorum(ISealedView view, UserRecord user)
     {
         if (!Approvers.AreEnoughWithout(user, state, view))
@@ -321,6 +314,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
     private static bool IsManaged(Role role) => role is Role.Admin or Role.CryptoUser or Role.Auditor;
 
+    // Turns off approvals or the second factor. Removes the user's public key if neither still uses it.
     private static UserRecord WithoutKeyServices(UserRecord user, KeyServices withdrawn)
     {
         UserRecord changed = user with
@@ -338,5 +332,5 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
     public static Proposal<Outcome<UserRecord>> Write(UserRecord user) => Proposal.Write<Outcome<UserRecord>>(user, Change.Put(user.Path, user.Write()));
 
-    public static UserId DrawId() => new(RandomNumber.Draw() | 1);
+    public static UserId DrawId() => new(RandomNumber.Draw() | 1); // Never 0.
 }

@@ -61,7 +61,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         return new Mandate(ofAdmins.Refuse, use: view => isFinal ? requests.EndRequestsFor(view, statement) : []);
     }
 
-    /// <summary>Whether passwords count as approvals. Without a quorum they do, as a login suffices.</summary>
+    /// <summary>Whether passwords count as approvals. Without a quorum they do, as one login is enough.</summary>
     public bool MayApprove(QuorumService service) => state.Settings.PasswordApprovals || state.Quorum.Of(service) < 2;
 
     /// <summary>Checks all credentials, and returns each admin once. A wrong one is logged as a failed login.</summary>
@@ -126,6 +126,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         return string.Join(", ", usedRequest ? names.Append("request") : names);
     }
 
+    // One credential without a name means: use the approvals of a request instead of passwords.
     private static bool IsRequest(IReadOnlyList<AdminCredential> credentials) => credentials is [{ Name: "" }];
 
     // Adds an existing admin's name, which is public. An unknown name is left out: it may be a mistyped password.
@@ -159,11 +160,11 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         if (!opened.IsOk)
         {
             bool lacksRoom = opened.Rv == Rv.DeviceMemory;
-            return lacksRoom ? opened.Cause : tooFew ?? opened.Cause;
+            return lacksRoom || tooFew is null ? opened.Cause : tooFew;
         }
 
-        Cause waits = AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Operations, opened.Value.Missing, statement);
-        return tooFew is null ? waits : tooFew with { Text = $"{tooFew.Text}: {waits.Text}" };
+        Cause requestPending = AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Operations, opened.Value.Missing, statement);
+        return tooFew is null ? requestPending : tooFew with { Text = $"{tooFew.Text}: {requestPending.Text}" };
     }
 
     private Cause? RefuseTooFew(int admins, QuorumService service) =>

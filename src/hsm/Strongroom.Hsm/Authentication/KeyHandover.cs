@@ -24,7 +24,7 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
             return Refusals.UserUnknown;
         }
 
-        if (_users.FindTyped(Role.CryptoUser, newOwner) is not { } heir || heir.Id == user.Id)
+        if (_users.FindTyped(Role.CryptoUser, newOwner) is not { } recipient || recipient.Id == user.Id)
         {
             return Refusals.NewOwnerUnknown;
         }
@@ -32,7 +32,7 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
         // If one of the keys can't be handed over, refuse before anything has changed.
         foreach (ObjectHandle handle in _objects.HandlesOf(user.Id))
         {
-            if (_objects.TryGet(handle, out HsmObject? item) && HandOver(item, heir) is { IsOk: false } refusal)
+            if (_objects.TryGet(handle, out HsmObject? item) && HandOver(item, recipient) is { IsOk: false } refusal)
             {
                 return refusal.Cause;
             }
@@ -54,7 +54,7 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
         while (!isDeleted)
         {
             ObjectHandle[] handles = [.. _objects.HandlesOf(user.Id)];
-            Outcome<(int Given, bool IsDeleted)> step = await committer.TryAsync(mandate, view => ProposeNewOwner(view, user, heir, handles), cancel);
+            Outcome<(int Given, bool IsDeleted)> step = await committer.TryAsync(mandate, view => ProposeNewOwner(view, user, recipient, handles), cancel);
             if (!step.IsOk)
             {
                 return step.Cause;
@@ -67,6 +67,7 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
         return given;
     }
 
+    // Hands over as many objects as fit into one transaction. The last transaction also deletes the user.
     private Proposal<Outcome<(int Given, bool IsDeleted)>> ProposeNewOwner(ISealedView view, UserRecord user, UserRecord heir, ObjectHandle[] handles)
     {
         // Makes the commit depend on the new owner's record, so that it can't be deleted at the same time.
@@ -125,11 +126,11 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
     }
 
     // Returns the object with its new owner. Refuses if too few users would remain to approve its use.
-    private Outcome<HsmObject> HandOver(HsmObject item, UserRecord heir)
+    private Outcome<HsmObject> HandOver(HsmObject item, UserRecord newOwner)
     {
-        var remainingShares = item.SharedWith.Where(other => other != heir.Id && _users.Find(other) is not null);
-        HsmObject given = item with { Owner = heir.Id, SharedWith = [.. remainingShares] };
-        int needed = given.HighestQuorum;
-        return needed >= 2 && Approvers.Of(given, _users) < needed ? Refusals.QuorumNeedsUser : given;
+        var remainingShares = item.SharedWith.Where(other => other != newOwner.Id && _users.Find(other) is not null);
+        HsmObject handedOver = item with { Owner = newOwner.Id, SharedWith = [.. remainingShares] };
+        int neededApprovers = handedOver.HighestQuorum;
+        return neededApprovers >= 2 && Approvers.Of(handedOver, _users) < neededApprovers ? Refusals.QuorumNeedsUser : handedOver;
     }
 }

@@ -22,8 +22,7 @@ internal sealed class Lockout(UserTable users, Clock clock)
         return isDelayed ? Refusals.UserDelayed : null;
     }
 
-    /// <summary>Counts an attempt to log in. A wrong password increases the user's failures, a correct one clears them.</summary>
-    /// <param name="user">The user's present record.</param>
+    /// <summary>Counts a login in the user's present record. A failure adds one, and a success clears them.</summary>
     /// <param name="isCorrect">Whether password and second factor were correct.</param>
     /// <param name="attempt">The tag of the attempt (<see cref="LoginAttempts"/>); 0 if it has none.</param>
     /// <param name="locks">Whether the proposal locks the user.</param>
@@ -52,11 +51,11 @@ internal sealed class Lockout(UserTable users, Clock clock)
         {
             IReadOnlyList<ulong> tags = attempt == 0 ? user.Attempts : [.. user.Attempts.TakeLast(UserRecord.MaxAttempts - 1), attempt];
             counted = user with { Failures = user.Failures + 1, Attempts = tags };
-        }
-
-        if (!isCorrect && counted.Failures >= LoginLimits.WrongPasswords)
-        {
-            counted = IsLastAdmin(view, user) ? counted with { NotBefore = now.In(DelayAfter(counted.Failures)) } : counted with { Locked = true };
+            if (counted.Failures >= LoginLimits.WrongPasswords)
+            {
+                // The last admin is only delayed, because nobody could unlock this user.
+                counted = IsLastAdmin(view, user) ? counted with { NotBefore = now.In(DelayAfter(counted.Failures)) } : counted with { Locked = true };
+            }
         }
 
         locks = counted.Locked;

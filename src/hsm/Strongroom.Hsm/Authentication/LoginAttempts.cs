@@ -17,7 +17,7 @@ internal sealed class LoginAttempts(LastingKeys keys) : IDisposable
     // Each tag is stored with its wrong password until newer ones replace it or the user is unlocked.
     private readonly SecretBuffer _key = keys.Open(LastingKeys.Attempt);
 
-    /// <summary>Returns the tag of an attempt; 0 if the request has no number.</summary>
+    /// <summary>Returns a keyed hash of instance, request number, user and password. 0 if there is no number.</summary>
     public ulong TagOf(InstanceKey instance, ulong request, string user, ReadOnlySpan<byte> password)
     {
         if (request == 0)
@@ -27,13 +27,13 @@ internal sealed class LoginAttempts(LastingKeys keys) : IDisposable
 
         byte[] name = Encoding.UTF8.GetBytes(user);
         byte[] attempt = new byte[InstanceKey.Size + sizeof(ulong) + name.Length + 1];
-        byte[] sender = request == OfAnyInstance ? [] : instance.ToArray();
+        byte[] sender = request == OfAnyInstance ? [] : instance.ToArray(); // Zeros stand for any instance.
         sender.CopyTo(attempt, 0);
         BinaryPrimitives.WriteUInt64BigEndian(attempt.AsSpan(InstanceKey.Size), request);
         name.CopyTo(attempt, InstanceKey.Size + sizeof(ulong));
-        Span<byte> code = stackalloc byte[HmacSha256.Size];
-        HmacSha256.Compute(_key.Span, attempt, code, password);
-        return BinaryPrimitives.ReadUInt64BigEndian(code) | 1; // Never 0, which means "no tag".
+        Span<byte> mac = stackalloc byte[HmacSha256.Size];
+        HmacSha256.Compute(_key.Span, attempt, mac, password);
+        return BinaryPrimitives.ReadUInt64BigEndian(mac) | 1; // Never 0, which means "no tag".
     }
 
     public void Dispose() => _key.Dispose();

@@ -11,10 +11,10 @@ internal sealed partial class LoginService
     /// <summary>Returns a challenge for a login of this user. It accepts any name, so that it does not reveal which users exist.</summary>
     public Outcome<ReadOnlyMemory<byte>> BeginMfaLogin(CallingInstance caller, LoginType type, string name)
     {
-        Outcome<string> normal = UserNames.Normalize(name);
-        if (!normal.IsOk)
+        Outcome<string> normalName = UserNames.Normalize(name);
+        if (!normalName.IsOk)
         {
-            return normal.Cause;
+            return normalName.Cause;
         }
 
         if (RoleOf(type) is not { } role)
@@ -22,7 +22,7 @@ internal sealed partial class LoginService
             return Refusals.UserTypeWrong;
         }
 
-        return (ReadOnlyMemory<byte>)caller.Challenges.Draw(ChallengePurpose.MfaLogin, UserRecord.PathOf(role, normal.Value), clock.Now.SinceBoot);
+        return (ReadOnlyMemory<byte>)caller.Challenges.Draw(ChallengePurpose.MfaLogin, UserRecord.PathOf(role, normalName.Value), clock.Now.SinceBoot);
     }
 
     /// <summary>Logs an instance in with "user:password" and a signature over one of its challenges.</summary>
@@ -54,7 +54,7 @@ internal sealed partial class LoginService
         await caller.LoginGate.WaitAsync(cancel);
         using var releasedOnExit = new EnteredSemaphore(caller.LoginGate);
 
-        // Taking the challenge uses it up, even if the login then fails.
+        // Taking the challenge uses it up, even if the login fails. An invalid one is passed on as an empty one.
         string path = UserRecord.PathOf(role, split.Value.Name);
         TimeSpan now = clock.Now.SinceBoot;
         bool isChallengeValid = caller.Challenges.Take(ChallengePurpose.MfaLogin, path, challenge.Span, now);

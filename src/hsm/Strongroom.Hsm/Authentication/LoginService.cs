@@ -143,13 +143,14 @@ internal sealed partial class LoginService(
             return proven.WithoutValue();
         }
 
+        // These records let HSMs recognise a repetition of this request.
+        DoneRequest[] BuildRecords(ulong generation) =>
+            logins.RecordsOfPinChange(caller, NumberOfPinChange(caller, request, oldPin, newPin), login, generation);
         Outcome<UserRecord> changed = await gate.RunAsync(
             caller,
             login.Role == Role.Admin ? Permission.ChangePasswords : Permission.ChangeOwnPassword,
             mandate =>
-                accounts.ChangePasswordAsync(mandate, login.Name, login.Role, newPassword.Value, KeyServices.None, keeps: login, cancel, records: generation =>
-                    logins.RecordsOfPinChange(caller, NumberOfPinChange(caller, request, oldPin, newPin), login, generation)
-                ),
+                accounts.ChangePasswordAsync(mandate, login.Name, login.Role, newPassword.Value, KeyServices.None, keeps: login, cancel, records: BuildRecords),
             NamedOperation.OnPassword(login.Name, login.Role, KeyServices.None)
         );
 
@@ -276,7 +277,7 @@ internal sealed partial class LoginService(
         return Logins.Begin(caller, login) ? tickets.Issue(caller.Instance, login) : (Outcome<Ticket>)Refusals.OtherLoggedIn;
     }
 
-    /// <summary>CKU_CONTEXT_SPECIFIC: the logged-in user confirms the operation that was started in a session with the PIN.</summary>
+    /// <summary>Checks the PIN again to permit one operation of a session (CKU_CONTEXT_SPECIFIC).</summary>
     /// <param name="use">The use of the operation; null: the next single call (C_UnwrapKey and similar functions).</param>
     public async ValueTask<Outcome> ConfirmAsync(
         CallingInstance caller,

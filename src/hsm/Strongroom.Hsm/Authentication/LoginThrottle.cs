@@ -18,18 +18,17 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     /// <summary>Runs an attempt after the user's earlier delays. Delays the answer to a wrong password.</summary>
     /// <param name="address">The address of the client. Empty if there is none; then the attempt is not delayed.</param>
     /// <param name="tag">From <see cref="LoginAttempts"/>, or 0. A repeated tag causes no delay.</param>
-    /// <param name="attempt">Checks the password.</param>
     public async ValueTask<Outcome<UserRecord>> TryAsync(
         string address,
         string user,
         ulong tag,
-        Func<ValueTask<Outcome<UserRecord>>> attempt,
+        Func<ValueTask<Outcome<UserRecord>>> checkPassword,
         CancellationToken cancel
     )
     {
         if (address.Length == 0)
         {
-            return await attempt();
+            return await checkPassword();
         }
 
         LoginLock loginLock = Enter(address, user);
@@ -40,7 +39,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
             // Wait for an earlier attempt's delay. If that attempt was cancelled, this one must not fail.
             await loginLock.Delay.WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancel.ThrowIfCancellationRequested();
-            Outcome<UserRecord> outcome = await attempt();
+            Outcome<UserRecord> outcome = await checkPassword();
             if (outcome.IsOk)
             {
                 Forgive(address, user);
@@ -120,7 +119,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
         }
     }
 
-    // A successful login only clears the failures of that user.
+    // Forgets one user's failures at an address. Forgets the address too if it has no other failures.
     private void Forgive(string address, string user)
     {
         lock (_lock)
@@ -140,7 +139,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
         }
 
         var expired = _sources.Where(pair => now - pair.Value.LastFailure > LoginLimits.AddressForgottenAfter);
-        foreach (string address in expired.Select(pair => pair.Key).ToList())
+        foreach ((string address, _) in expired.ToList())
         {
             _sources.Remove(address);
         }

@@ -59,12 +59,14 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         // & does not short-circuit: the slow password hash runs even if the second factor is wrong.
         bool isCorrect = factor.Holds(user) & await MatchesAsync(password, user.PasswordHash, cancel);
         bool isOnlyPasswordWrong = !isCorrect && factor.Holds(user);
+
+        // After a change of the password, the former one can stay valid for a while.
         FormerPassword? former = isOnlyPasswordWrong ? FormerPassword.Of(user, state, clock.Wall) : null;
         isCorrect |= former is not null && await MatchesAsync(password, former.Hash, cancel);
-        Outcome<UserRecord> done = await CountAsync(user, isCorrect, attempt, cancel);
+        Outcome<UserRecord> outcome = await CountAsync(user, isCorrect, attempt, cancel);
 
         // A login with the former password ends with that password.
-        return done.IsOk && former is not null ? done.Value with { Generation = former.Generation } : done;
+        return outcome.IsOk && former is not null ? outcome.Value with { Generation = former.Generation } : outcome;
     }
 
     // The HSM tries all Unicode forms of a password, so that they count as one attempt.
@@ -94,13 +96,13 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
 
     private async ValueTask<Outcome<UserRecord>> CountAsync(UserRecord user, bool isCorrect, ulong attempt, CancellationToken cancel)
     {
-        // Wrong passwords that other HSMs have counted meanwhile must be included. If the store is away, right and wrong ones fail alike. A
-        // client can repeat a tagged attempt at another HSM, so this HSM waits only briefly for the store.
+        // First read the wrong passwords that other HSMs have counted. Without the store, every password is refused.
+        // A client can repeat a tagged attempt at another HSM, so this HSM then waits only briefly.
         bool isTagged = attempt != 0;
         TimeSpan patience = isTagged ? LookWithin : Timeout.InfiniteTimeSpan;
-        if (!state.Membership.IsAlone && await committer.TryLookAsync(patience, cancel) is { IsOk: false } away)
+        if (!state.Membership.IsAlone && await committer.TryLookAsync(patience, cancel) is { IsOk: false } storeFailure)
         {
-            return away.Cause;
+            return storeFailure.Cause;
         }
 
         if (isCorrect && FindIfUpToDate(user) is { } unchanged)

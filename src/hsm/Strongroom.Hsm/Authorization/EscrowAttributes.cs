@@ -22,7 +22,7 @@ internal static class EscrowAttributes
         | ObjectFlags.Derive
         | ObjectFlags.Wrap;
 
-    /// <summary>Whether the owner may make this change. CKA_UNWRAP can only be turned on.</summary>
+    /// <summary>Whether only label, id and harmless flags have changed. CKA_UNWRAP can only be turned on.</summary>
     public static bool Permits(HsmObject item, HsmObject changed)
     {
         ObjectFlags permitted = Changeable | (changed.Flags & ObjectFlags.Unwrap);
