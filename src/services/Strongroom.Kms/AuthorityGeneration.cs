@@ -15,17 +15,17 @@ public static class AuthorityGeneration
     /// <summary>Whether a CA replaces another one: it has a higher number, or it has the same key and expires later. Both are in PEM.</summary>
     internal static bool Replaces(string own, string shared)
     {
-        using var renewed = X509Certificate2.CreateFromPem(own);
-        using var earlier = X509Certificate2.CreateFromPem(shared);
-        var hasSameKey = renewed.GetPublicKey().AsSpan().SequenceEqual(earlier.GetPublicKey());
-        return NumberOf(own) > NumberOf(shared) || (hasSameKey && renewed.NotAfter > earlier.NotAfter);
+        using var ownCertificate = X509Certificate2.CreateFromPem(own);
+        using var sharedCertificate = X509Certificate2.CreateFromPem(shared);
+        var hasSameKey = ownCertificate.GetPublicKey().AsSpan().SequenceEqual(sharedCertificate.GetPublicKey());
+        return NumberOf(own) > NumberOf(shared) || (hasSameKey && ownCertificate.NotAfter > sharedCertificate.NotAfter);
     }
 
     // The number at the end of the CA's name. The first CA has none, and counts as 1.
     private static BigInteger NumberOf(string authority)
     {
         using var certificate = X509Certificate2.CreateFromPem(authority);
-        var text = certificate.Subject.Split(FirstName + " ") is ["", var rest] ? rest : "";
-        return BigInteger.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 1;
+        var tail = certificate.Subject.Split(FirstName + " ") is ["", var rest] ? rest : "";
+        return BigInteger.TryParse(tail, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 1;
     }
 }

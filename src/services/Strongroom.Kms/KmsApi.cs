@@ -25,7 +25,7 @@ internal sealed class KmsApi(
     private volatile bool _wasDiskFull;
 
     /// <summary>Why the newest call could not be logged; null if it was logged.</summary>
-    public string? Trouble => _trouble is { } trouble && !(_wasDiskFull && !trail.IsDiskFull) ? trouble : null;
+    public string? Trouble => _trouble is { } trouble && (!_wasDiskFull || trail.IsDiskFull) ? trouble : null;
 
     public required KmsForecast Forecast { get; init; }
 
@@ -47,7 +47,7 @@ internal sealed class KmsApi(
     {
         JsonObject? answer;
         AwsException? refusal = null;
-        using var reserved = TrailEvent.IsReadOnly(call.Operation) ? null : ReserveRoomInTrail(call);
+        using var reservedRoom = TrailEvent.IsReadOnly(call.Operation) ? null : ReserveRoomInTrail(call);
         try
         {
             quotas.Count(call);
@@ -69,14 +69,14 @@ internal sealed class KmsApi(
 
         try
         {
-            var written = TrailEvent.Write(call, time.GetUtcNow(), answer, refusal);
-            if (reserved is null)
+            var trailEvent = TrailEvent.Write(call, time.GetUtcNow(), answer, refusal);
+            if (reservedRoom is null)
             {
-                await _queue.AppendAsync(written.Span, Aws.Serving.Stages.ShouldYield);
+                await _queue.AppendAsync(trailEvent.Span, Aws.Serving.Stages.ShouldYield);
             }
             else
             {
-                reserved.Append(written.Span);
+                reservedRoom.Append(trailEvent.Span);
             }
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
@@ -124,6 +124,7 @@ internal sealed class KmsApi(
         return await operations[call.Operation](call, cancel);
     }
 
+    // Whether a refusal may only mean that this server has not read another server's newest change.
     private static bool MayBeOutdated(string code, string operation) =>
         code is "NotFoundException" or "DisabledException" or "CustomKeyStoreInvalidStateException"
         || (code == "KMSInvalidStateException" && operation != "CreateKey");

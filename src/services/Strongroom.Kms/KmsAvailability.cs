@@ -17,7 +17,6 @@ internal sealed class KmsAvailability : IDisposable
     // The last value of _serving for which a call has waited until its time was over.
     private volatile Task? _awaitedInVain;
     private volatile KmsOutage _outage = KmsOutage.Starting;
-    private volatile bool _isAbsent;
     private volatile RecordSync? _sync;
 
     /// <inheritdoc cref="KmsServer.Records"/>
@@ -33,8 +32,8 @@ internal sealed class KmsAvailability : IDisposable
     /// <summary>True if the deployment has no KMS, as far as is known.</summary>
     public bool IsAbsent
     {
-        get => _isAbsent;
-        set => _isAbsent = value;
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
     }
 
     /// <summary>Null unless the KMS serves and keeps the deployment's records.</summary>
@@ -85,7 +84,7 @@ internal sealed class KmsAvailability : IDisposable
         {
             Wake();
 
-            // Once a call has waited in vain, later ones fail sooner if clients can try another server.
+            // After one call has timed out, later calls wait only briefly if clients can try another server.
             var isKnownOutage = _awaitedInVain == serving && Records?.Local.Home == RecordHome.SharedKms && !IsStarting;
             await Task.WhenAny(serving, Task.Delay(isKnownOutage ? BriefWait : CallsWait, cancel));
             var hasTimedOut = !serving.IsCompleted && !cancel.IsCancellationRequested;

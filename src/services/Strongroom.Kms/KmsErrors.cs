@@ -31,10 +31,13 @@ internal static class KmsErrors
     /// <param name="key">The key's ARN or id.</param>
     public static AwsException NoKey(string key) => NotFound($"Key '{key}' does not exist");
 
-    public static AwsException State(string arn, string state) => new("KMSInvalidStateException", $"{arn} is {state}.");
+    public static AwsException AlreadyExists(string message) => new("AlreadyExistsException", message);
 
-    public static AwsException NothingToRotateTo(string arn) =>
-        new("KMSInvalidStateException", $"No available key material pending rotation for the key: {arn}.");
+    public static AwsException InvalidState(string message) => new("KMSInvalidStateException", message);
+
+    public static AwsException State(string arn, string state) => InvalidState($"{arn} is {state}.");
+
+    public static AwsException NothingToRotateTo(string arn) => InvalidState($"No available key material pending rotation for the key: {arn}.");
 
     public static AwsException Unsupported(string message) => new("UnsupportedOperationException", message);
 

@@ -50,23 +50,24 @@ public static class KmsKeyTrial
     // Encrypts and decrypts, or signs and verifies. The HSM refuses an invalid ciphertext or signature.
     private static async Task UseAsync(HsmClient hsm, KeyRecord key, CancellationToken cancel)
     {
-        var request = Guid.NewGuid().ToString();
+        var requestId = Guid.NewGuid().ToString();
         var token = key.Current!.Token;
-        var none = Array.Empty<byte>();
+        var empty = Array.Empty<byte>();
         if (key.Spec == KmsKeySpec.Symmetric)
         {
-            var encrypted = await hsm.CallAsync<SealDataRequest, SealDataReply>(new(request, key.Id, token, none, Message, 0, Reveal: false), cancel);
-            await hsm.CallAsync<OpenDataRequest, OpenDataReply>(new(request, key.Id, token, none, encrypted.Ciphertext), cancel);
+            var request = new SealDataRequest(requestId, key.Id, token, empty, Message, Draw: 0, Reveal: false);
+            var encrypted = await hsm.CallAsync<SealDataRequest, SealDataReply>(request, cancel);
+            await hsm.CallAsync<OpenDataRequest, OpenDataReply>(new(requestId, key.Id, token, empty, encrypted.Ciphertext), cancel);
             return;
         }
 
         var algorithm = KmsKeySpec.Find(key.Spec)!.AlgorithmsFor(key.Usage)[0];
-        var signed = await CallAsync(Wire.Use.Sign, none);
+        var signed = await CallAsync(Wire.Use.Sign, empty);
         await CallAsync(Wire.Use.Verify, signed.Data);
 
         Task<UseKeyTokenReply> CallAsync(Wire.Use use, ReadOnlyMemory<byte> signature) =>
             hsm.CallAsync<UseKeyTokenRequest, UseKeyTokenReply>(
-                new(request, key.Id, token, (ulong)use, algorithm, IsDigest: false, Message, signature),
+                new(requestId, key.Id, token, (ulong)use, algorithm, IsDigest: false, Message, signature),
                 cancel
             );
     }

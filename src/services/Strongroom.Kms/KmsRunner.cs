@@ -100,13 +100,13 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
             };
             return await opening.OpenAsync(stop);
         }
-        catch (StoreException unread) when (unread.Fatal)
+        catch (StoreException unreadable) when (unreadable.Fatal)
         {
             // The HSMs must keep all domain keys, because the unreadable records may need any of them.
             await ((Task)fleet.KeepFromAsync(epoch: 1, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (unread.GetBaseException() is UnknownEpochException)
+            if (unreadable.GetBaseException() is UnknownEpochException)
             {
-                throw new KmsObstacleException(KmsObstacle.KeyMissing, KmsServer.KeyMissing, unread);
+                throw new KmsObstacleException(KmsObstacle.KeyMissing, KmsServer.KeyMissing, unreadable);
             }
 
             throw;
@@ -136,14 +136,15 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
 
         var enrolment = new Enrolment(fleet, records.IsShared);
         records.RequirePermission = enrolment.RequireAsync;
-        var forks = new ForkWatch(records, settings.Machine, settings.Machine is not null && await settings.Machine.HasForkedHsmAsync(stop));
+        var isHsmForked = settings.Machine is not null && await settings.Machine.HasForkedHsmAsync(stop);
+        var forks = new ForkWatch(records, settings.Machine, isHsmForked);
         var sync = availability.Records is { } copy ? CreateSync(settings, fleet, records, copy, trail) : null;
         await (sync?.StartAsync(stop) ?? Task.CompletedTask);
         await using var running = new RunningKms(settings, fleet, keys, records, availability.Records, trail, time, log);
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        using var stopLoops = CancellationTokenSource.CreateLinkedTokenSource(stop);
         availability.Sync = sync;
-        var working = Loops.RunAsync(
-            ending.Token,
+        var loops = Loops.RunAsync(
+            stopLoops.Token,
             [
                 .. running.Loops,
                 ("checking the enrolment", enrolment.RunAsync),
@@ -163,7 +164,7 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
         availability.BeginServing(running);
         try
         {
-            Task[] endings =
+            Task[] restartCauses =
             [
                 records.Stopped,
                 fleet.Unknown,
@@ -173,7 +174,7 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
                 provider.Missing,
                 _setupChanged.Task,
             ];
-            if (await Task.WhenAny(endings).WaitAsync(stop) == records.Stopped)
+            if (await Task.WhenAny(restartCauses).WaitAsync(stop) == records.Stopped)
             {
                 var cause = await records.Stopped;
                 throw new StoreException(cause.Message, cause);
@@ -193,8 +194,8 @@ internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, 
         {
             availability.Outage = stop.IsCancellationRequested ? new("it is stopped") : availability.Outage;
             availability.EndServing();
-            await ending.CancelAsync();
-            await working;
+            await stopLoops.CancelAsync();
+            await loops;
         }
     }
 

@@ -114,10 +114,11 @@ public sealed class KmsServer : IKmipService, IDisposable
     }
 
     /// <summary>The names of the custom key stores whose keys can't be used, and the causes.</summary>
-    public async Task<IReadOnlyList<(string Store, string Cause)>> FindStoreTroublesAsync(CancellationToken cancel) =>
-        Running is { Health: var health }
-            ? [.. (await health.FindStoreTroublesAsync(cancel)).Select(trouble => ($"{trouble.Store.Name} ({trouble.Store.Id})", trouble.Cause))]
-            : [];
+    public async Task<IReadOnlyList<(string Store, string Cause)>> FindStoreTroublesAsync(CancellationToken cancel)
+    {
+        var troubles = Running is { } running ? await running.Health.FindStoreTroublesAsync(cancel) : [];
+        return [.. troubles.Select(trouble => ($"{trouble.Store.Name} ({trouble.Store.Id})", trouble.Cause))];
+    }
 
     /// <summary>Empty, because <see cref="KeyAccess"/> decides. It combines key policies, grants and the caller's own policies.</summary>
     public IReadOnlyList<string> ResourcesOf(AwsCall call) => [];
@@ -151,7 +152,11 @@ public sealed class KmsServer : IKmipService, IDisposable
 
     public Task LogInvalidAsync(AwsCall call, AwsException refusal) => Running?.Api.LogInvalidAsync(call, refusal) ?? Task.CompletedTask;
 
-    public void Forecast(AwsCall call) => (Running?.Api ?? throw KmsErrors.Unavailable(_availability.Outage.Sentence)).Forecast.Check(call);
+    public void Forecast(AwsCall call)
+    {
+        var api = Running?.Api ?? throw KmsErrors.Unavailable(_availability.Outage.Sentence);
+        api.Forecast.Check(call);
+    }
 
     /// <summary>Returns the regions in which an account has keys. Empty while the KMS does not serve.</summary>
     public IEnumerable<string> RegionsOf(string account) => State?.RegionsOf(account) ?? [];

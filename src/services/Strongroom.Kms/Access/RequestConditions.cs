@@ -100,7 +100,8 @@ internal static class RequestConditions
         }
 
         // Rewrites ARNs to the region's partition, so that a caller can't avoid a condition by naming another one.
-        foreach (var key in operation == "CreateGrant" ? Principals : [])
+        var principalKeys = operation == "CreateGrant" ? Principals : [];
+        foreach (var key in principalKeys)
         {
             if (context.GetValueOrDefault(key) is [var arn])
             {
@@ -108,9 +109,9 @@ internal static class RequestConditions
             }
         }
 
-        if (Defaults.TryGetValue(operation, out var omitted))
+        if (Defaults.TryGetValue(operation, out var fallback))
         {
-            context.TryAdd(omitted.Key, omitted.Value);
+            context.TryAdd(fallback.Key, fallback.Value);
         }
 
         if (operation is "ReEncryptFrom" or "ReEncryptTo")

@@ -26,8 +26,8 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
 
         AliasRecord Create(ChangeSet set) =>
             set.Alias(key.Region, key.Account, name) is null
-                ? new(key.Account, key.Region, name, key.Id, now, now)
-                : throw new AwsException("AlreadyExistsException", $"An alias with the name {arn} already exists");
+                ? new AliasRecord(key.Account, key.Region, name, key.Id, now, now)
+                : throw KmsErrors.AlreadyExists($"An alias with the name {arn} already exists");
     }
 
     public async Task<JsonObject> UpdateAsync(AwsCall call, CancellationToken cancel)
@@ -84,7 +84,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
             return Task.FromResult(Paging.Of(call, "Aliases", 50, names, name => name, name => Show(region, account, name)!, most: 100));
         }
 
-        // The aliases of services are listed even while they have no key.
+        // Returns the next names in order. The aliases of AWS services are listed even while they have no key.
         string[] Next(string after, int most)
         {
             var stored = state.AliasesOf(region, account).Next(after, most);
@@ -96,6 +96,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
         return Task.FromResult(Paging.Of(call, "Aliases", 50, Next, name => Show(region, account, name), most: 100));
     }
 
+    // Returns null for an unknown alias. An AWS service's alias is described even before its key exists.
     private JsonObject? Show(string region, string account, string name)
     {
         if (state.Alias(region, account, name) is { } alias)
@@ -159,6 +160,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
         key.Spec switch
         {
             KeyKinds.Symmetric => "symmetric",
-            _ => KeyKinds.IsAsymmetric(key.Spec) ? "asymmetric" : "HMAC",
+            _ when KeyKinds.IsAsymmetric(key.Spec) => "asymmetric",
+            _ => "HMAC",
         };
 }

@@ -5,9 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Strongroom.Kms.Attestation;
 
-/// <summary>
-/// Answers that only an attested program can read (the member Recipient). Instead of the plaintext, they contain the plaintext encrypted for the program.
-/// </summary>
+/// <summary>Encrypts the plaintext of an answer for the attested program in the request's Recipient.</summary>
 /// <param name="authorities">The PEM file with the CAs that are trusted to certify the hardware of such programs; null if there are none.</param>
 internal sealed class Recipients(string? authorities, TimeProvider time)
 {
@@ -40,20 +38,17 @@ internal sealed class Recipients(string? authorities, TimeProvider time)
         return new Recipient(() => VerifyAndGetKey(document));
     }
 
-    /// <summary>
-    /// Encrypts the plaintext in an answer: CMS EnvelopedData with RSAES-OAEP-SHA-256 and AES-256-CBC. As in AWS, the id of the key
-    /// material is removed from the answer.
-    /// </summary>
+    /// <summary>Encrypts the plaintext as CMS EnvelopedData, with RSAES-OAEP-SHA-256 and AES-256-CBC.</summary>
     public static void Seal(JsonObject answer, PublicKey recipient)
     {
-        var member = Plaintexts.Names.FirstOrDefault(answer.ContainsKey) ?? throw new InvalidOperationException("The answer has nothing to encrypt.");
-        var secret = answer.Blob(member)!;
+        var plaintextMember = Plaintexts.Names.FirstOrDefault(answer.ContainsKey) ?? throw new InvalidOperationException("The answer has nothing to encrypt.");
+        var secret = answer.Blob(plaintextMember)!;
         using var certificate = CertificateOf(recipient);
         var envelope = new EnvelopedCms(new ContentInfo(secret), new AlgorithmIdentifier(new Oid(Aes256Cbc)));
         envelope.Encrypt(new CmsRecipient(SubjectIdentifierType.SubjectKeyIdentifier, certificate, RSAEncryptionPadding.OaepSHA256));
         CryptographicOperations.ZeroMemory(secret);
-        answer.Remove(member);
-        answer.Remove("KeyMaterialId");
+        answer.Remove(plaintextMember);
+        answer.Remove("KeyMaterialId"); // As in AWS.
         answer["CiphertextForRecipient"] = Convert.ToBase64String(envelope.Encode());
     }
 

@@ -41,11 +41,12 @@ internal sealed class KeyTokenRenewal(
     /// <summary>Describes the keys that the HSMs can't use; null if there are none. Keys that are scheduled for deletion do not count.</summary>
     public string? Trouble => UnusableKeys() is { Length: > 0 } keys ? $"the HSMs can't use {keys.Length} of its keys, which {check.ResultFile} lists" : null;
 
+    /// <summary>Has the HSMs seal all tokens again if that is due, and reports the oldest epoch still in use.</summary>
     /// <param name="isAsked">Whether a command waits for a check of all keys.</param>
     public async Task RunAsync(bool isAsked, CancellationToken cancel)
     {
-        var epoch = await fleet.KeepFromAsync(0, cancel); // 0 only asks for the newest epoch.
-        if (epoch == 0) // The HSMs are of a release without epochs.
+        var newestEpoch = await fleet.KeepFromAsync(0, cancel); // 0 only asks for the newest epoch.
+        if (newestEpoch == 0) // The HSMs are of a release without epochs.
         {
             check.Answer([], isAsked);
             return;
@@ -54,11 +55,11 @@ internal sealed class KeyTokenRenewal(
         await rotation.DoDueAsync(cancel);
 
         // Refuse material of older epochs from now on. Then read all material that was written until now.
-        records.OldestEpoch = epoch;
+        records.OldestEpoch = newestEpoch;
         await records.LookAsync();
-        var oldest = await ReportAsync(epoch, cancel);
-        var isRetryDue = (oldest < epoch || _refused.Length > 0) && time.GetElapsedTime(_lastAttempt.When) >= RetryAfter;
-        if (isAsked || epoch != _lastAttempt.Epoch || isRetryDue)
+        var oldestEpoch = await ReportAsync(newestEpoch, cancel);
+        var isRetryDue = (oldestEpoch < newestEpoch || _refused.Length > 0) && time.GetElapsedTime(_lastAttempt.When) >= RetryAfter;
+        if (isAsked || newestEpoch != _lastAttempt.Epoch || isRetryDue)
         {
             var refused = new List<Refused>();
             foreach (var keys in Batches(KeysWithTokens()))
@@ -66,11 +67,11 @@ internal sealed class KeyTokenRenewal(
                 await RenewAsync(keys, refused, cancel);
             }
 
-            _lastAttempt = (epoch, time.GetTimestamp());
+            _lastAttempt = (newestEpoch, time.GetTimestamp());
             _refused = [.. refused];
-            if (oldest < epoch)
+            if (oldestEpoch < newestEpoch)
             {
-                await ReportAsync(epoch, cancel);
+                await ReportAsync(newestEpoch, cancel);
             }
 
             check.Answer(UnusableKeys(), isAsked);
@@ -94,6 +95,7 @@ internal sealed class KeyTokenRenewal(
         return oldest;
     }
 
+    // Lists "ARN: cause" for each key that still has a refused token and is not scheduled for deletion.
     private string[] UnusableKeys()
     {
         var refusals = _refused.Where(IsStillNeeded).DistinctBy(refusal => refusal.Key.Name);
@@ -158,7 +160,7 @@ internal sealed class KeyTokenRenewal(
                 }
                 else if (state.Key(key.Name)?.Record is { } current && !KeyDeletion.IsOver(current, passed))
                 {
-                    refused.Add(new(key, material.Token, token.Cause));
+                    refused.Add(new Refused(key, material.Token, token.Cause));
                     log.NotRenewed(key.Arn, token.Cause);
                 }
             }
@@ -178,7 +180,7 @@ internal sealed class KeyTokenRenewal(
                     continue;
                 }
 
-                var materials = Array.ConvertAll(current.Materials, material => Renewed(key, material));
+                var materials = Array.ConvertAll(current.Materials, material => WithRenewedToken(key, material));
                 if (!materials.SequenceEqual(current.Materials))
                 {
                     set.Put(current with { Materials = materials });
@@ -187,7 +189,7 @@ internal sealed class KeyTokenRenewal(
         }
 
         // Material that was replaced meanwhile is already sealed in the newest epoch.
-        Material Renewed(KeyRecord key, Material material)
+        Material WithRenewedToken(KeyRecord key, Material material)
         {
             var before = Array.Find(key.Materials, earlier => earlier.Id == material.Id);
             var isUnchanged = before is not null && before.Token.AsSpan().SequenceEqual(material.Token);

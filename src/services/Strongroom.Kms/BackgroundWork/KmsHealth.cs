@@ -18,9 +18,9 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
         {
             await records.LookAsync().WaitAsync(cancel);
         }
-        catch (AwsException away)
+        catch (AwsException unreadable)
         {
-            return new Trouble("the KMS can't read its records", away.Message);
+            return new Trouble("the KMS can't read its records", unreadable.Message);
         }
 
         return FindTroubleOfTrail() is { } cause ? new Trouble("the trail can't be written", cause) : await fleet.FindTroubleAsync(cancel);
@@ -33,6 +33,7 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
         return [.. checks.Where(check => check.Cause is not null).Select(check => (check.Store, check.Cause!))];
     }
 
+    // Returns why the store's keys can't be used. Null if they can, or if the store is disconnected or connecting.
     private async Task<string?> FindTroubleAsync(KeyStoreRecord store, CancellationToken cancel)
     {
         if (store.State != KeyStoreRecord.Connected)

@@ -70,7 +70,7 @@ internal sealed class KmsWork(
         if (check.IsAsked)
         {
             await DoDueAsync(cancel);
-            var pause = check.IsAsked ? RetryRequest : TimeSpan.Zero; // Still asked: the check must be repeated.
+            var pause = check.IsAsked ? RetryRequest : TimeSpan.Zero; // A request that is still open is retried later.
             await Background.PauseAsync(pause, TimeProvider.System, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -98,17 +98,18 @@ internal sealed class KmsWork(
             }
         }
 
-        var dueObjects = state.Kmip.Objects.Where(stored =>
-            !cancel.IsCancellationRequested && stored.Deletion is { } end && end <= now && passed.IsOver(end, KmipObject.WaitingPeriod)
-        );
-        foreach (var due in dueObjects)
+        foreach (var due in state.Kmip.Objects.Where(stored => !cancel.IsCancellationRequested && IsDeletionDue(stored, now)))
         {
-            await TryAsync(due.Arn, () => events.RunAsync("DeleteKmipObject", due, () => records.ChangeAsync(set => DeleteObject(set, due), cancel)));
+            Task<JsonObject?> DeleteDueAsync() => records.ChangeAsync(set => DeleteObject(set, due), cancel);
+            await TryAsync(due.Arn, () => events.RunAsync("DeleteKmipObject", due, DeleteDueAsync));
         }
 
         await TryAsync("new domain key of the HSMs", () => renewal.RunAsync(isAsked, cancel));
         await TryAsync("last uses", () => uses.WriteAsync(records, cancel));
     }
+
+    private bool IsDeletionDue(KmipObject stored, DateTimeOffset now) =>
+        stored.Deletion is { } end && end <= now && passed.IsOver(end, KmipObject.WaitingPeriod);
 
     private bool IsExpired(Material material) => material.ValidTo is { } end && passed.IsOver(end, ImportOperations.MaxValidity);
 
@@ -138,6 +139,8 @@ internal sealed class KmsWork(
         }
     }
 
+    // Cancels a scheduled deletion if a database still needs the key. Otherwise, tells the HSMs of the deletion,
+    // and deletes the key once its waiting period is over.
     private async Task AdvanceDeletionAsync(KeyRecord key, CancellationToken cancel)
     {
         if (NeededKeys.IsEndingTooEarly(state, key) && !KeyDeletion.IsOver(key, passed))
@@ -217,9 +220,9 @@ internal sealed class KmsWork(
     // If a primary has waited for the deletion of its last replica, its own waiting period begins now.
     private static KeyRecord WithoutReplicaIn(KeyRecord key, string region, DateTimeOffset now)
     {
-        string[] left = [.. key.ReplicaRegions.Where(name => name != region)];
-        var beginsWait = key.IsPrimary && key.DeletionWait is not null && left.Length == 0;
-        return key with { ReplicaRegions = left, Deletion = beginsWait ? now.AddDays(key.DeletionWait!.Value) : key.Deletion };
+        string[] remainingRegions = [.. key.ReplicaRegions.Where(name => name != region)];
+        var beginsWait = key.IsPrimary && key.DeletionWait is not null && remainingRegions.Length == 0;
+        return key with { ReplicaRegions = remainingRegions, Deletion = beginsWait ? now.AddDays(key.DeletionWait!.Value) : key.Deletion };
     }
 
     private async Task TryAsync(string subject, Func<Task> work)

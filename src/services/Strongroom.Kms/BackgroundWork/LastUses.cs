@@ -2,10 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Strongroom.Kms.BackgroundWork;
 
-/// <summary>
-/// The last use of each key. The uses are written together once a minute, because a key can be used thousands of times per second. If
-/// a server is killed, the uses of that minute are lost.
-/// </summary>
+/// <summary>Keys' last uses. They are frequent, so they are written once a minute. A crash loses that minute.</summary>
 internal sealed class LastUses(TimeProvider time)
 {
     // This many uses, with their paths, fit into one commit.

@@ -39,8 +39,8 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
         using var releasedOnExit = new EnteredSemaphore(_round);
         try
         {
-            var orders = await FollowKeyAsync(cancel);
-            if (setup.Identity is { } identity && await ReplaceIdentityAsync(identity, orders, cancel))
+            var instructions = await FollowKeyAsync(cancel);
+            if (setup.Identity is { } identity && await ReplaceIdentityAsync(identity, instructions, cancel))
             {
                 await FollowKeyAsync(cancel);
             }
@@ -49,7 +49,7 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
         }
         catch (Exception failed) when (!cancel.IsCancellationRequested)
         {
-            if (failed.Message != _failure)
+            if (failed.Message != _failure) // Logs a repeated failure only once.
             {
                 _failure = failed.Message;
                 log.RotationWaits(_failure);
@@ -64,63 +64,63 @@ internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, Metada
     public void Dispose() => _round.Dispose();
 
     // Enrols a new instance key if one is due, then switches to the enrolled key and confirms it. True if it switched.
-    private async Task<bool> ReplaceIdentityAsync(IServerIdentity identity, FollowKmsRotationReply orders, CancellationToken cancel)
+    private async Task<bool> ReplaceIdentityAsync(IServerIdentity identity, FollowKmsRotationReply instructions, CancellationToken cancel)
     {
-        var next = orders.NextKey;
-        if (orders.IsDue)
+        var nextKey = instructions.NextKey;
+        if (instructions.IsDue)
         {
             await identity.RotateAsync(EnrolAsync, cancel);
         }
 
-        if (next.IsEmpty || await identity.AdoptAsync(next, cancel) is not { } instanceKey)
+        if (nextKey.IsEmpty || await identity.AdoptAsync(nextKey, cancel) is not { } instanceKey)
         {
             return false;
         }
 
         await fleet.SwitchAsync(setup.Hsms with { InstanceKey = instanceKey }, cancel);
-        await TellAsync(next);
+        await SendKeyToHsmsAsync(nextKey);
         return true;
 
         Task EnrolAsync(byte[] key)
         {
-            next = key;
-            return TellAsync(key);
+            nextKey = key;
+            return SendKeyToHsmsAsync(key);
         }
 
-        Task TellAsync(ReadOnlyMemory<byte> key) => fleet.AskAsync<ReplaceKmsIdentityRequest, ReplaceKmsIdentityReply>(new(key), cancel);
+        Task SendKeyToHsmsAsync(ReadOnlyMemory<byte> key) => fleet.AskAsync<ReplaceKmsIdentityRequest, ReplaceKmsIdentityReply>(new(key), cancel);
     }
 
     // Re-encrypts the records under the metadata key that the HSMs name. Returns their instructions.
     private async Task<FollowKmsRotationReply> FollowKeyAsync(CancellationToken cancel)
     {
-        var orders = await fleet.FollowRotationAsync(records.Epoch, cancel);
-        if (records.Epoch < orders.Reached)
+        var instructions = await fleet.FollowRotationAsync(records.Epoch, cancel);
+        if (records.Epoch < instructions.Reached)
         {
             await records.LookAsync();
         }
 
-        // Still too old: a withdrawn server may have written them. Re-encrypting would validate them.
-        if (records.Epoch < orders.Reached)
+        // If they are still older, a withdrawn server may have written them. Re-encrypting would make them valid.
+        if (records.Epoch < instructions.Reached)
         {
             _outdated.TrySetResult();
             throw KmsErrors.Unavailable("the records are encrypted under a metadata key that was replaced");
         }
 
-        await keys.FetchAsync(orders.Epoch, cancel);
+        await keys.FetchAsync(instructions.Epoch, cancel);
         var epoch = keys.Keys.CurrentEpoch;
         while (_finishedEpoch < epoch)
         {
-            var left = await records.ResealAsync(cancel);
+            var recordsLeft = await records.ResealAsync(cancel);
             await fleet.FollowRotationAsync(records.Epoch, cancel);
-            _progress = new(epoch, left);
-            if (left == 0)
+            _progress = new(epoch, recordsLeft);
+            if (recordsLeft == 0)
             {
                 Volatile.Write(ref _finishedEpoch, epoch);
                 log.Rotated(epoch);
             }
         }
 
-        keys.Keys.DropBefore(Math.Min(orders.Oldest, _finishedEpoch));
-        return orders;
+        keys.Keys.DropBefore(Math.Min(instructions.Oldest, _finishedEpoch));
+        return instructions;
     }
 }

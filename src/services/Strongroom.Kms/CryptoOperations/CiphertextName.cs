@@ -1,8 +1,8 @@
 namespace Strongroom.Kms.CryptoOperations;
 
 /// <summary>
-/// The beginning of every symmetric ciphertext. It identifies the key, and which of the key's materials was used. The HSM checks the
-/// rest. The layout is described in docs/reference/kms-formats.md.
+/// The start of a symmetric ciphertext, which names its key and material. The HSM checks the rest.
+/// The layout is described in docs/reference/kms-formats.md.
 /// </summary>
 internal sealed record CiphertextName(string Key, string Material)
 {
@@ -31,8 +31,8 @@ internal sealed record CiphertextName(string Key, string Material)
         }
 
         var isMultiRegion = ciphertext[1] == 1;
-        var number = new Guid(ciphertext.Slice(IdAt, MaterialAt - IdAt), bigEndian: true);
-        var key = isMultiRegion ? $"{MultiRegion}{number:N}" : number.ToString("D");
+        var keyGuid = new Guid(ciphertext.Slice(IdAt, MaterialAt - IdAt), bigEndian: true);
+        var key = isMultiRegion ? $"{MultiRegion}{keyGuid:N}" : keyGuid.ToString("D");
         return new CiphertextName(key, Convert.ToHexStringLower(ciphertext.Slice(MaterialAt, MaterialSize)));
     }
 

@@ -20,10 +20,10 @@ internal sealed class DataKeyOperations(
         call.Rights.Require("kms:GenerateRandom", "*");
         call.Proof?.Invoke(); // Verifies the recipient's attestation document, if there is one.
         var length = call.Input.Number("NumberOfBytes") ?? throw KmsErrors.Invalid("NumberOfBytes is required.");
-        var drawn = call.Input.OptionalText("CustomKeyStoreId") is { } id
+        var generation = call.Input.OptionalText("CustomKeyStoreId") is { } id
             ? DrawInAsync(KeyStoreOperations.Find(state, call, id), length, cancel)
             : fleet.DrawRandomAsync(length, cancel);
-        return new JsonObject { ["Plaintext"] = Plaintexts.Move(await drawn) };
+        return new JsonObject { ["Plaintext"] = Plaintexts.Move(await generation) };
     }
 
     private async Task<ReadOnlyMemory<byte>> DrawInAsync(KeyStoreRecord store, int length, CancellationToken cancel)

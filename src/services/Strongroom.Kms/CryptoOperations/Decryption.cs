@@ -55,8 +55,8 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
         var keyId = call.Input.OptionalText($"{prefix}KeyId");
         if (call.Input.Flag("DryRun") && call.Input.Texts("DryRunModifiers").Contains("IGNORE_CIPHERTEXT"))
         {
-            var asked = keyId ?? KeyOf(access, state, call, prefix)?.Arn ?? throw KmsErrors.Invalid($"{prefix}KeyId is required if the ciphertext is ignored.");
-            return new(access.Require(call, operation, asked, context), Material: null, Algorithm: "", context, []);
+            keyId ??= KeyOf(access, state, call, prefix)?.Arn ?? throw KmsErrors.Invalid($"{prefix}KeyId is required if the ciphertext is ignored.");
+            return new Decryption(access.Require(call, operation, keyId, context), Material: null, Algorithm: "", context, []);
         }
 
         var ciphertext = call.Input.Blob("CiphertextBlob")
@@ -76,23 +76,23 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
             return new Decryption(asymmetric, Material: null, algorithm, context, ciphertext);
         }
 
-        var name = CiphertextName.Read(ciphertext);
-        if (name is null && keyId is null)
+        var header = CiphertextName.Read(ciphertext);
+        if (header is null && keyId is null)
         {
             throw KmsErrors.InvalidCiphertext;
         }
 
-        keyId ??= state.Key(new KeyName(call.Region, name!.Key))?.Arn ?? throw new AwsException("AccessDeniedException", Unknown);
-        var key = access.Require(call, operation, keyId, context, name?.Key);
+        keyId ??= state.Key(new KeyName(call.Region, header!.Key))?.Arn ?? throw new AwsException("AccessDeniedException", Unknown);
+        var key = access.Require(call, operation, keyId, context, header?.Key);
         _ = UseRequest.AlgorithmOf(call, key, $"{prefix}EncryptionAlgorithm"); // Refuses an asymmetric key.
-        if (Array.Find(key.Record.Materials, material => material.Id == name?.Material) is { } namedMaterial)
+        if (Array.Find(key.Record.Materials, material => material.Id == header?.Material) is { } namedMaterial)
         {
             return new Decryption(key, namedMaterial, algorithm, context, ciphertext);
         }
 
         // Each cluster gives the same material another id. So a ciphertext from another deployment does not show which material it needs.
-        var canBeElsewhere = name is not null && key.Record.Store is null && (key.Record.Origin == KeyRecord.Imported || access.IsForTests);
-        var candidates = canBeElsewhere ? Array.FindAll(key.Record.Materials, material => material is { IsThere: true, IsPending: false }) : [];
+        var mayBeFromOtherDeployment = header is not null && key.Record.Store is null && (key.Record.Origin == KeyRecord.Imported || access.IsForTests);
+        var candidates = mayBeFromOtherDeployment ? Array.FindAll(key.Record.Materials, material => material is { IsThere: true, IsPending: false }) : [];
         return candidates is [var first, .. var others]
             ? new Decryption(key, first, algorithm, context, ciphertext) { Others = others }
             : throw KmsErrors.InvalidCiphertext;

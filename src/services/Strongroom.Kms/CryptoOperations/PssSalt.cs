@@ -13,14 +13,15 @@ internal static class PssSalt
         rsa.ImportSubjectPublicKeyInfo(publicKey, out _);
         var key = rsa.ExportParameters(includePrivateParameters: false);
         var unpadded = BigInteger.ModPow(Number(signature), Number(key.Exponent), Number(key.Modulus)).ToByteArray(isUnsigned: true, isBigEndian: true);
-        byte[] encoded = [.. new byte[key.Modulus!.Length - unpadded.Length], .. unpadded];
+        byte[] encodedMessage = [.. new byte[key.Modulus!.Length - unpadded.Length], .. unpadded];
         var hash = new HashAlgorithmName("SHA" + algorithm[^3..]);
         var hashSize = CryptographicOperations.HashData(hash, ReadOnlySpan<byte>.Empty).Length;
         var hashStart = ^(hashSize + 1); // The masked block is followed by the hash and 0xBC.
-        var mask = Enumerable.Range(0, 256).SelectMany(i => CryptographicOperations.HashData(hash, [.. encoded[hashStart..^1], 0, 0, 0, (byte)i]));
-        byte[] block = [.. encoded[..hashStart].Zip(mask, (masked, maskByte) => (byte)(masked ^ maskByte))];
+        var mask = Enumerable.Range(0, 256).SelectMany(i => CryptographicOperations.HashData(hash, [.. encodedMessage[hashStart..^1], 0, 0, 0, (byte)i]));
+        byte[] block = [.. encodedMessage[..hashStart].Zip(mask, (masked, maskByte) => (byte)(masked ^ maskByte))];
         block[0] &= 0x7F;
-        return encoded[^1] == 0xBC && block.AsSpan().TrimStart((byte)0) is [1, .. var salt] && salt.Length != hashSize;
+        var isPssEncoding = encodedMessage[^1] == 0xBC;
+        return isPssEncoding && block.AsSpan().TrimStart((byte)0) is [1, .. var salt] && salt.Length != hashSize;
     }
 
     private static BigInteger Number(ReadOnlySpan<byte> bytes) => new(bytes, isUnsigned: true, isBigEndian: true);

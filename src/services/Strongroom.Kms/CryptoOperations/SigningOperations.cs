@@ -86,14 +86,14 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
         var algorithm = UseRequest.AlgorithmOf(call, key, "SigningAlgorithm");
         var type = call.Input.OptionalText("MessageType") ?? "RAW";
         var message = call.Input.Blob("Message")!;
-        var fits = (algorithm, type) switch
+        var isTypeAllowed = (algorithm, type) switch
         {
             ("ED25519_SHA_512", _) => type == "RAW",
             ("ED25519_PH_SHA_512", _) => type == "DIGEST",
             ("ML_DSA_SHAKE_256", _) => type != "DIGEST",
             _ => type != "EXTERNAL_MU",
         };
-        if (!fits)
+        if (!isTypeAllowed)
         {
             throw KmsErrors.Invalid($"Message type {type} is not valid for algorithm {algorithm}.");
         }

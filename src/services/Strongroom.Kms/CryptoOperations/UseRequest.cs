@@ -8,7 +8,6 @@ internal static class UseRequest
     /// <summary>The key's current material, which encrypts and signs, for one request.</summary>
     public static KeyFleet.Sealed Current(AwsCall call, KnownKey key) => new(call, key.Record, key.Record.Current!);
 
-    /// <summary>Ends a request that only asks whether it would succeed.</summary>
     public static void EndDryRun(AwsCall call)
     {
         if (call.Input.Flag("DryRun"))

@@ -27,8 +27,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
     public bool IsLost => _isLost;
 
     public static AwsException LoginRefused(string cause) =>
-        new(
-            "KMSInvalidStateException",
+        KmsErrors.InvalidState(
             $"{User} can't log in to the CloudHSM cluster any more: {cause}. Ask an admin of the cluster to set a new password for {User}. Then disconnect the key store, update its password, and connect it again."
         );
 
@@ -103,7 +102,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
     private static async Task<bool> DestroyAsync(HsmSession session, ulong handle, CancellationToken cancel)
     {
         await session.DestroyObjectAsync(handle, cancel);
-        return true; // AskAsync needs a result.
+        return true; // The login's AskAsync needs a result.
     }
 
     private async Task<ReadOnlyMemory<byte>> UseAsync(
@@ -120,12 +119,12 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
         var mechanism = new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: associatedData, Bits: TagBits);
         var reply = await AskAsync(arn, hsms.PerformAsync(request, use, mechanism, label, data, cancel));
         return reply?.Data
-            ?? throw new AwsException(
-                "KMSInvalidStateException",
+            ?? throw KmsErrors.InvalidState(
                 $"{arn} has no key in its CloudHSM cluster: the key with the label {label} was deleted there, or does not belong to {User}."
             );
     }
 
+    // Awaits a call to the cluster, and turns its failures into AWS's errors. `subject` begins their messages.
     private async Task<T> AskAsync<T>(string subject, Task<T> answer)
     {
         try
@@ -144,14 +143,14 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
                 Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange => KmsErrors.InvalidCiphertext,
                 Ckr.PinIncorrect or Ckr.PinLocked when await isOutdated() => KmsErrors.Unavailable("its key store was reconnected a moment ago"),
                 Ckr.PinIncorrect or Ckr.PinLocked => LoginRefused(refusal.Cause),
-                _ => new AwsException("KMSInvalidStateException", $"{subject} can't be used: its CloudHSM cluster refused: {refusal.Cause}."),
+                _ => KmsErrors.InvalidState($"{subject} can't be used: its CloudHSM cluster refused: {refusal.Cause}."),
             };
         }
         catch (HsmUnreachableException refusal) when (refusal.IsCertificateRefused)
         {
             // SDKs do not retry after this error. The next connection reads the certificate again.
             _isLost = true;
-            throw new AwsException("KMSInvalidStateException", $"{subject} can't be used: {KmsUserLogin.CertificateRefused(refusal)}");
+            throw KmsErrors.InvalidState($"{subject} can't be used: {KmsUserLogin.CertificateRefused(refusal)}");
         }
         catch (Exception lost) when (lost is HsmUnreachableException or HsmNotTrustedException or ObjectDisposedException)
         {

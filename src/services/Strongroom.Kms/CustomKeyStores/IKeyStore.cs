@@ -18,7 +18,6 @@ internal interface IKeyStore : IAsyncDisposable
 
     Task<ReadOnlyMemory<byte>> DecryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel);
 
-    /// <summary>Returns random bytes from the store.</summary>
     Task<ReadOnlyMemory<byte>> DrawAsync(int length, CancellationToken cancel);
 
     /// <summary>Deletes everything that the KMS has created in the store for a key. Called when the KMS key is deleted.</summary>

@@ -53,11 +53,8 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         }
     }
 
-    /// <summary>
-    /// Checks that a cluster has HSMs in two zones. This is required to create or change a key store, and to create keys in it. To
-    /// connect the store and to use its keys, one HSM is sufficient.
-    /// </summary>
-    /// <exception cref="AwsException">The cluster has HSMs in fewer zones.</exception>
+    /// <summary>Needed to create or change a store, and to create keys. To connect and use it, one HSM is enough.</summary>
+    /// <exception cref="AwsException">The cluster has HSMs in fewer than two zones.</exception>
     public static void RequireZones(string id, CustomerCluster? cluster)
     {
         if (cluster is null || cluster.Zones.Distinct().Count() < ZonesForNewKeys)
@@ -81,7 +78,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         return await OfAsync(place, place.Id, cancel);
     }
 
-    /// <summary>Returns a client for a proxy. The settings need not be stored yet.</summary>
+    /// <summary>The settings need not be stored yet. The caller disposes the client.</summary>
     public XksProxy Proxy(ProxySettings settings, string region) => new(settings, region, network);
 
     /// <summary>Closes the connections to stores that are no longer connected, even if another server has disconnected them.</summary>
@@ -107,8 +104,8 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         await Task.WhenAll(_closing.Keys).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static bool IsSameSetup(KeyStoreRecord store, KeyStoreRecord? other) =>
-        ReferenceEquals(store, other) || (other is not null && store.Cluster == other.Cluster && store.Proxy == other.Proxy);
+    private static bool IsSameSetup(KeyStoreRecord store, KeyStoreRecord other) =>
+        ReferenceEquals(store, other) || (store.Cluster == other.Cluster && store.Proxy == other.Proxy);
 
     private void Close(KeyName store, Connection connection)
     {
@@ -121,13 +118,13 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         }
     }
 
-    private async Task DisposeLaterAsync(Task<IKeyStore> opened)
+    private async Task DisposeLaterAsync(Task<IKeyStore> opening)
     {
         await Task.Delay(CallsEndWithin, _ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await ((Task)opened).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (opened.IsCompletedSuccessfully)
+        await ((Task)opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (opening.IsCompletedSuccessfully)
         {
-            await (await opened).DisposeAsync();
+            await (await opening).DisposeAsync();
         }
     }
 
@@ -158,8 +155,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         }
 
         var cluster = await FindAsync(settings.Id, _ending.Token)
-            ?? throw new AwsException(
-                "KMSInvalidStateException",
+            ?? throw KmsErrors.InvalidState(
                 $"{record.Id} can't be used: CloudHSM cluster {settings.Id} is not found. Restore it from a backup, disconnect the key store, give it the id of the new cluster, and connect it again."
             );
         return cluster.Hsms is { } hsms
@@ -172,7 +168,7 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
             return records.State.Store(record.Place)?.Cluster is not { } current || (current with { IsRefused = null }) != settings;
         }
 
-        // A failed write is ignored: the open connection doesn't resend the password, and its next refusal retries.
+        // Ignores a failed write. The connection doesn't resend the password, and its next refusal writes again.
         async Task NoteRefusalAsync() => await records.ChangeAsync(MarkRefused, _ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         void MarkRefused(ChangeSet set)

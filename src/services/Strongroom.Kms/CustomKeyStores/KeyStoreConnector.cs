@@ -50,7 +50,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
                 takeRequest: store => _asked.TryRemove(store.Place, out _),
                 firstDelay: records.IsShared ? TakeOverAfter : TimeSpan.Zero,
                 interval: records.IsShared ? TakeOverAfter : RetryAfter,
-                (store, isAsked) => ConnectAsync(store, isOurs: isAsked || !records.IsShared, stop)
+                (store, isAsked) => ConnectAsync(store, isOwnRequest: isAsked || !records.IsShared, stop)
             );
             BeginForEachStore(checking, KeyStoreRecord.Connected, _ => false, TimeSpan.Zero, HealthEvery, (store, _) => CheckAsync(store, stop));
         }
@@ -94,12 +94,12 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
         }
     }
 
-    private async Task ConnectAsync(KeyStoreRecord store, bool isOurs, CancellationToken cancel)
+    private async Task ConnectAsync(KeyStoreRecord store, bool isOwnRequest, CancellationToken cancel)
     {
         try
         {
             // The store of another server may be in a cluster of which this machine has no HSM.
-            if (!isOurs && store.Cluster is { } foreign && await clusters.FindAsync(foreign.Id, cancel) is null)
+            if (!isOwnRequest && store.Cluster is { } cluster && await clusters.FindAsync(cluster.Id, cancel) is null)
             {
                 return;
             }
@@ -107,8 +107,8 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
             await records.RequirePermission(cancel);
 
             // If the last failure could not be stored, it is stored now, so that a wrong password is not tried again.
-            var isRepeat = _unwritten.TryGetValue(store.Place, out var earlier) && earlier.Settings == store.Cluster;
-            var failure = isRepeat ? earlier.Failure : await TryConnectAsync(store, cancel);
+            var hasFailedBefore = _unwritten.TryGetValue(store.Place, out var earlier) && earlier.Settings == store.Cluster;
+            var failure = hasFailedBefore ? earlier.Failure : await TryConnectAsync(store, cancel);
             if (failure is not null)
             {
                 _unwritten[store.Place] = (store.Cluster, failure);
@@ -122,7 +122,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
         {
             // The store will be connected when this server starts again.
         }
-        catch (Exception failed) when (failed is not OperationCanceledException)
+        catch (Exception failed)
         {
             // Usually, the records can't be written, or somebody has disconnected the store.
             log.StoreLeft(store.Id, failed.Message);
@@ -182,15 +182,15 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
     }
 
     // Changes a store that is being connected, but only while it still has the settings with which the connection began.
-    private Task ChangeAsync(KeyStoreRecord begun, Func<KeyStoreRecord, KeyStoreRecord> change, CancellationToken cancel)
+    private Task ChangeAsync(KeyStoreRecord original, Func<KeyStoreRecord, KeyStoreRecord> change, CancellationToken cancel)
     {
         return records.ChangeAsync(Put, cancel);
 
         void Put(ChangeSet set)
         {
-            var current = set.Store(begun.Place) ?? throw KeyStoreOperations.NotFound(begun.Id);
-            var hasSameCluster = current.Cluster?.Id == begun.Cluster?.Id && current.Cluster?.Password == begun.Cluster?.Password;
-            if (current.State != KeyStoreRecord.Connecting || current.Proxy != begun.Proxy || !hasSameCluster)
+            var current = set.Store(original.Place) ?? throw KeyStoreOperations.NotFound(original.Id);
+            var hasSameCluster = current.Cluster?.Id == original.Cluster?.Id && current.Cluster?.Password == original.Cluster?.Password;
+            if (current.State != KeyStoreRecord.Connecting || current.Proxy != original.Proxy || !hasSameCluster)
             {
                 throw KeyStoreOperations.State(current, "is connected by somebody else, or no more");
             }

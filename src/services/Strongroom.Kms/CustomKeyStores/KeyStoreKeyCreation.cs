@@ -34,7 +34,7 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
         }
 
         KeyStoreOperations.RequireConnected(store);
-        if ((store.Proxy is null) != (externalKey is null))
+        if ((store.Proxy is null) != (externalKey is null)) // A proxy needs an external key, and a cluster has none.
         {
             var rule = externalKey is null ? "is required" : "is not";
             throw KmsErrors.Invalid($"XksKeyId {rule} for keys of origin {key.Origin}.");

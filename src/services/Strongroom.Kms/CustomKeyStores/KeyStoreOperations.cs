@@ -125,22 +125,23 @@ internal sealed class KeyStoreOperations(
         new("CustomKeyStoreInvalidStateException", $"Custom key store {store.Id} {reason}: it is {store.State}.");
 
     // Returns false if there was nothing to change.
-    private Task<bool> ChangeAsync(KeyStoreRecord store, Func<KeyStoreRecord, KeyStoreRecord> change, CancellationToken cancel) =>
-        records.ChangeAsync(
-            set =>
-            {
-                var old = set.Store(store.Place) ?? throw NotFound(store.Id);
-                var changed = change(old);
-                if (changed == old)
-                {
-                    return false;
-                }
+    private Task<bool> ChangeAsync(KeyStoreRecord store, Func<KeyStoreRecord, KeyStoreRecord> change, CancellationToken cancel)
+    {
+        return records.ChangeAsync(PutIfChanged, cancel);
 
-                set.Put(changed);
-                return true;
-            },
-            cancel
-        );
+        bool PutIfChanged(ChangeSet set)
+        {
+            var old = set.Store(store.Place) ?? throw NotFound(store.Id);
+            var changed = change(old);
+            if (changed == old)
+            {
+                return false;
+            }
+
+            set.Put(changed);
+            return true;
+        }
+    }
 
     private static JsonObject Document(KeyStoreRecord store) =>
         Members.Compact(

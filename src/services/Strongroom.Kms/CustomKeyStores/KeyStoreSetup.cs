@@ -78,14 +78,14 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         }
         else if (store.Proxy is { } proxy && call.Input.Any(member => member.Key.StartsWith("XksProxy", StringComparison.Ordinal)))
         {
-            var wanted = ReadProxy(call, proxy);
+            var newProxy = ReadProxy(call, proxy);
             needsDisconnection =
-                wanted.Endpoint != proxy.Endpoint
-                || wanted.Connectivity != proxy.Connectivity
-                || wanted.VpcService != proxy.VpcService
-                || wanted.VpcOwner != proxy.VpcOwner;
+                newProxy.Endpoint != proxy.Endpoint
+                || newProxy.Connectivity != proxy.Connectivity
+                || newProxy.VpcService != proxy.VpcService
+                || newProxy.VpcOwner != proxy.VpcOwner;
             RequireState(store, needsDisconnection);
-            changed = changed with { Proxy = await CheckedAsync(call, wanted, store.State, cancel) };
+            changed = changed with { Proxy = await CheckedAsync(call, newProxy, store.State, cancel) };
         }
 
         await records.ChangeUnderLockAsync(LockName, Put, cancel);
@@ -97,14 +97,14 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
             RequireState(newest, needsDisconnection);
 
             // Changes that a connection or another update has written meanwhile are kept.
-            var next = newest with
+            var merged = newest with
             {
                 Name = changed.Name == store.Name ? newest.Name : changed.Name,
                 Cluster = changed.Cluster == store.Cluster ? newest.Cluster : changed.Cluster,
                 Proxy = changed.Proxy == store.Proxy ? newest.Proxy : changed.Proxy,
             };
-            CheckUnique(set.State, next);
-            set.Put(next);
+            CheckUnique(set.State, merged);
+            set.Put(merged);
         }
     }
 
@@ -116,9 +116,9 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         }
 
         var forbidden = type == KeyRecord.InCluster ? ProxyInputs.Concat(VpcInputs) : ClusterInputs;
-        if (forbidden.FirstOrDefault(call.Input.ContainsKey) is { } foreign)
+        if (forbidden.FirstOrDefault(call.Input.ContainsKey) is { } misplaced)
         {
-            throw KmsErrors.Invalid($"{foreign} is not for a custom key store of type {type}.");
+            throw KmsErrors.Invalid($"{misplaced} is not for a custom key store of type {type}.");
         }
     }
 
@@ -190,7 +190,8 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         };
     }
 
-    // As in AWS, a proxy behind a VPC endpoint service is contacted only when ConnectCustomKeyStore is called, or later.
+    // Checks the proxy's health and returns the same settings. As in AWS, a proxy behind a VPC endpoint service
+    // is not contacted before ConnectCustomKeyStore.
     private async Task<ProxySettings> CheckedAsync(AwsCall call, ProxySettings settings, string state, CancellationToken cancel)
     {
         if (settings.VpcService is not null && state != KeyStoreRecord.Connected)
@@ -218,8 +219,8 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
             throw new AwsException("CustomKeyStoreNameInUseException", $"A custom key store with the name {store.Name} already exists.");
         }
 
-        var takenClusters = others.Select(other => other.Cluster).Where(taken => taken is not null);
-        if (store.Cluster is { } cluster && takenClusters.Any(taken => taken!.Id == cluster.Id || taken.Lineage == cluster.Lineage))
+        var takenClusters = others.Select(other => other.Cluster).OfType<ClusterStoreSettings>();
+        if (store.Cluster is { } cluster && takenClusters.Any(taken => taken.Id == cluster.Id || taken.Lineage == cluster.Lineage))
         {
             throw new AwsException(
                 "CloudHsmClusterInUseException",

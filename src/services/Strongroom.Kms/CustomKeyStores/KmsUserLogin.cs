@@ -19,12 +19,12 @@ internal static class KmsUserLogin
         new(Client(hsms), ClusterKeyStore.User, Encoding.UTF8.GetBytes(password)) { UsesOwnKeysOnly = true };
 
     /// <summary>Gives kmsuser a new password, or completes an interrupted change. Returns the new settings.</summary>
-    /// <param name="keep">Stores the new password before kmsuser gets it. The password is durable when this completes.</param>
+    /// <param name="storeSettings">Durably stores the new password before kmsuser gets it.</param>
     /// <exception cref="KeyStoreFailure">The store can't be connected.</exception>
     public static async Task<ClusterStoreSettings> TakeOverAsync(
         ICustomerClusters clusters,
         ClusterStoreSettings settings,
-        Func<ClusterStoreSettings, Task> keep,
+        Func<ClusterStoreSettings, Task> storeSettings,
         CancellationToken cancel
     )
     {
@@ -37,34 +37,34 @@ internal static class KmsUserLogin
         try
         {
             await using var client = Client(hsms);
-            var next = settings.NextPassword; // Set by an interrupted change, which may have reached the HSMs.
-            if (next is null || !await LogInAsync(client, next, cancel))
+            var nextPassword = settings.NextPassword; // Set by an interrupted change, which may have reached the HSMs.
+            if (nextPassword is null || !await LogInAsync(client, nextPassword, cancel))
             {
                 if (!await LogInAsync(client, settings.Password, cancel))
                 {
                     throw await ExplainAsync(client, settings.Id, cancel);
                 }
 
-                if (next is null)
+                if (nextPassword is null)
                 {
-                    next = RandomNumberGenerator.GetString("abcdefghijkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789", PasswordLength);
-                    await keep(settings with { NextPassword = next });
+                    nextPassword = RandomNumberGenerator.GetString("abcdefghijkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789", PasswordLength);
+                    await storeSettings(settings with { NextPassword = nextPassword });
                 }
 
-                await client.ChangePasswordAsync(ClusterKeyStore.User, Role.CryptoUser, Encoding.UTF8.GetBytes(next), cancel);
+                await client.ChangePasswordAsync(ClusterKeyStore.User, Role.CryptoUser, Encoding.UTF8.GetBytes(nextPassword), cancel);
             }
 
             return settings with
             {
                 Lineage = cluster.Lineage,
-                Password = next,
+                Password = nextPassword,
                 NextPassword = null,
                 IsRefused = null,
             };
         }
-        catch (HsmNotTrustedException foreign)
+        catch (HsmNotTrustedException untrusted)
         {
-            throw new KeyStoreFailure("CLUSTER_NOT_FOUND", foreign.Message);
+            throw new KeyStoreFailure("CLUSTER_NOT_FOUND", untrusted.Message);
         }
         catch (HsmUnreachableException unreachable)
         {
@@ -88,7 +88,6 @@ internal static class KmsUserLogin
 
     private static TimeSpan LimitToMaxWait(TimeSpan time) => time < MaxWait ? time : MaxWait;
 
-    // Returns false if the cluster refuses the login.
     private static async Task<bool> LogInAsync(HsmClient client, string password, CancellationToken cancel)
     {
         try

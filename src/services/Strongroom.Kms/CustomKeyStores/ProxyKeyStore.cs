@@ -56,15 +56,15 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
 
     public async Task<ReadOnlyMemory<byte>> EncryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel)
     {
-        var inner = await fleet.EncryptAsync(key, context, data, cancel);
-        var request = new JsonObject { ["plaintext"] = Convert.ToBase64String(inner.Span), ["ciphertextDataIntegrityValueAlgorithm"] = "SHA_256" };
+        var innerCiphertext = await fleet.EncryptAsync(key, context, data, cancel);
+        var request = new JsonObject { ["plaintext"] = Convert.ToBase64String(innerCiphertext.Span), ["ciphertextDataIntegrityValueAlgorithm"] = "SHA_256" };
         var answer = await AskAsync(key, "encrypt", context, request, cancel);
         var ciphertext = ReadBase64(key, answer, "ciphertext");
         var iv = ReadBase64(key, answer, "initializationVector");
         var tag = ReadBase64(key, answer, "authenticationTag");
         var metadata = answer["ciphertextMetadata"] is not null ? ReadBase64(key, answer, "ciphertextMetadata") : [];
         var integrity = SHA256.HashData([.. context, .. metadata, .. iv, .. ciphertext, .. tag]);
-        var hasRightLengths = iv.Length is 12 or 16 && ciphertext.Length == inner.Length && tag.Length == TagSize && metadata.Length <= MaxPart;
+        var hasRightLengths = iv.Length is 12 or 16 && ciphertext.Length == innerCiphertext.Length && tag.Length == TagSize && metadata.Length <= MaxPart;
         if (!hasRightLengths || !CryptographicOperations.FixedTimeEquals(integrity, ReadBase64(key, answer, "ciphertextDataIntegrityValue")))
         {
             throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, "a part of the ciphertext has a wrong length, or its integrity value is wrong"));
@@ -93,9 +93,9 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
             request["ciphertextMetadata"] = Convert.ToBase64String(metadata.Span);
         }
 
-        var inner = ReadBase64(key, await AskAsync(key, "decrypt", context, request, cancel), "plaintext");
-        return inner.Length == rest.Length
-            ? await fleet.DecryptAsync(key, context, inner, cancel)
+        var innerCiphertext = ReadBase64(key, await AskAsync(key, "decrypt", context, request, cancel), "plaintext");
+        return innerCiphertext.Length == rest.Length
+            ? await fleet.DecryptAsync(key, context, innerCiphertext, cancel)
             : throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, "the plaintext does not have the length of the ciphertext"));
     }
 
@@ -168,8 +168,9 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
     }
 
     private static AwsException Refusal(KeyFleet.Sealed key, ProxyRefusal refusal) =>
-        new("KMSInvalidStateException", $"{key.Key.Arn} can't be used: {refusal.Row.Text}");
+        KmsErrors.InvalidState($"{key.Key.Arn} can't be used: {refusal.Row.Text}");
 
+    // Removes a length byte and that many bytes from the front of `rest`. Returns null if too few bytes are left.
     private static ReadOnlyMemory<byte>? TakeWithLength(ref ReadOnlyMemory<byte> rest) =>
         TakeBytes(ref rest, 1) is { } length ? TakeBytes(ref rest, length.Span[0]) : null;
 

@@ -11,9 +11,7 @@ public sealed record ProxyNetwork(IReadOnlyDictionary<string, IPEndPoint> Addres
 {
     public static ProxyNetwork Default { get; } = new(new Dictionary<string, IPEndPoint>(), Authorities: null);
 
-    /// <summary>
-    /// The PEM files of the client certificate, with its chain, and of its private key. Proxies get the certificate if they ask for one. Null if there is none.
-    /// </summary>
+    /// <summary>The PEM files of the client certificate chain and its key, for proxies that ask. Null if none.</summary>
     public (string Certificate, string Key)? Client { get; init; }
 
     /// <summary>The time limit for a request, from the connection to the answer. The default is the limit of AWS KMS.</summary>
@@ -21,8 +19,11 @@ public sealed record ProxyNetwork(IReadOnlyDictionary<string, IPEndPoint> Addres
 
     internal SocketsHttpHandler CreateHandler()
     {
-        // Read the machine's CAs now. Otherwise the first request could exceed its time limit.
-        _ = Authorities is null ? MachineCas.Policy() : null;
+        if (Authorities is null)
+        {
+            _ = MachineCas.Policy(); // Loads the machine's CAs now, or the first request could exceed its time limit.
+        }
+
         var handler = new Outgoing
         {
             ReadTls = ReadTls,

@@ -67,40 +67,23 @@ internal sealed class ProxyRefusal(string name, string message) : Exception(mess
         {
             Text = "The external key store proxy does not support this operation. If this persists, tell the proxy's administrator.",
         },
-        ["DependencyTimeoutException"] = new(
-            NotReachable,
-            StoreState,
-            "XKS_PROXY_TIMED_OUT",
+        ["DependencyTimeoutException"] = TooSlow(
             "The external key manager did not answer its proxy in time. Try again; if this persists, tell the proxy's administrator."
         ),
-        ["ThrottlingException"] = new(
-            NotReachable,
-            StoreState,
-            "XKS_PROXY_TIMED_OUT",
-            "The external key store proxy gets too many requests. Use the keys of this key store less often."
-        ),
+        ["ThrottlingException"] = TooSlow("The external key store proxy gets too many requests. Use the keys of this key store less often."),
         ["InternalException"] = Unclear with
         {
             Text = "The external key store proxy can't use its external key manager. Ask the proxy's administrator whether that is available.",
         },
-        [Unreachable] = new(
-            NotReachable,
-            StoreState,
+        [Unreachable] = NoAnswer(
             "XKS_PROXY_NOT_REACHABLE",
             "The external key store proxy can't be reached. Check that it runs, and the URI endpoint of this key store."
         ),
-        [Tls] = new(
-            NotReachable,
-            StoreState,
+        [Tls] = NoAnswer(
             "XKS_PROXY_INVALID_TLS_CONFIGURATION",
             "There is no TLS connection to the external key store proxy. Check its certificate: name, expiry date and issuer."
         ),
-        [TimedOut] = new(
-            NotReachable,
-            StoreState,
-            "XKS_PROXY_TIMED_OUT",
-            "The external key store proxy did not answer in time. Try again; if this persists, tell the proxy's administrator."
-        ),
+        [TimedOut] = TooSlow("The external key store proxy did not answer in time. Try again; if this persists, tell the proxy's administrator."),
     };
 
     /// <summary>The errors and texts that clients get for an error of a proxy.</summary>
@@ -111,4 +94,8 @@ internal sealed class ProxyRefusal(string name, string message) : Exception(mess
     internal sealed record Meaning(string Setup, string Creation, string Connection, string Text);
 
     public Meaning Row { get; } = Meanings.GetValueOrDefault(name, Unclear);
+
+    private static Meaning NoAnswer(string connection, string text) => new(NotReachable, StoreState, connection, text);
+
+    private static Meaning TooSlow(string text) => NoAnswer("XKS_PROXY_TIMED_OUT", text);
 }

@@ -16,7 +16,7 @@ internal sealed class SymmetricEncryption(KeyFleet fleet, KeyStoreConnections st
             ? await fleet.DecryptAsync(key, context, ciphertext, cancel)
             : await (await stores.OfAsync(key.Key, cancel)).DecryptAsync(key, context, ciphertext, cancel);
 
-    /// <summary>Generates a data key and encrypts it.</summary>
+    /// <summary>Generates a data key and encrypts it. The plaintext is returned only if `reveal` is true.</summary>
     public async Task<(ReadOnlyMemory<byte> Ciphertext, ReadOnlyMemory<byte> Plaintext)> DrawAsync(
         KeyFleet.Sealed key,
         byte[] context,
@@ -31,10 +31,9 @@ internal sealed class SymmetricEncryption(KeyFleet fleet, KeyStoreConnections st
         }
 
         var store = await stores.OfAsync(key.Key, cancel);
-        var drawing = key.Key.Origin == KeyRecord.InCluster ? store.DrawAsync(length, cancel) : fleet.DrawRandomAsync(length, cancel);
-        var drawn = await drawing;
-        using var clearedOnExit = new ClearedBytes(drawn);
-        return (await store.EncryptAsync(key, context, drawn, cancel), reveal ? drawn.ToArray() : default);
+        var dataKey = await (key.Key.Origin == KeyRecord.InCluster ? store.DrawAsync(length, cancel) : fleet.DrawRandomAsync(length, cancel));
+        using var clearedOnExit = new ClearedBytes(dataKey);
+        return (await store.EncryptAsync(key, context, dataKey, cancel), reveal ? dataKey.ToArray() : default);
     }
 
     /// <summary>Decrypts data and encrypts it again with another key. If both keys belong to the KMS's own HSMs, this happens inside an HSM.</summary>

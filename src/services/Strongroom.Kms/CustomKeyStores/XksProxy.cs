@@ -58,9 +58,9 @@ internal sealed class XksProxy(ProxySettings settings, string region, ProxyNetwo
         {
             throw new ProxyRefusal(ProxyRefusal.TimedOut, $"{target}: no answer within {_http.Timeout.TotalMilliseconds} ms");
         }
-        catch (HttpRequestException foreign) when (foreign.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ConfigurationLimitExceeded)
+        catch (HttpRequestException invalid) when (invalid.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ConfigurationLimitExceeded)
         {
-            throw new ProxyRefusal(ProxyRefusal.Malformed, $"{target}: {foreign.Message}");
+            throw new ProxyRefusal(ProxyRefusal.Malformed, $"{target}: {invalid.Message}");
         }
         catch (HttpRequestException failed)
         {

@@ -26,28 +26,31 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
         return cause is null ? null : new Trouble("a program can't read its secret", cause);
     }
 
+    // Simulates a local Decrypt call, so that policies can be evaluated for the caller.
     private static AwsCall BeginDecrypt(UserCalls users, Caller caller, string region) =>
         users.Begin(caller, "Decrypt", [], new CallOrigin("127.0.0.1", IsSecure: true, region));
 
-    // Returns null if the key can be used.
-    private string? FindKeyFault(KnownKey? key, string? material = null)
+    // Returns the words that complete "the key is", or null if the key can be used and has the material with this id.
+    private string? FindKeyFault(KnownKey? key, string? materialId = null)
     {
         if (key is null)
         {
             return "missing";
         }
 
-        var condition = state.StateOf(key.Record);
-        if (condition != KeyState.Enabled)
+        var keyState = state.StateOf(key.Record);
+        if (keyState != KeyState.Enabled)
         {
-            return condition.ToString();
+            return keyState.ToString();
         }
 
         // Each cluster gives imported material another id.
-        var hasMaterial = material is null || key.Record.Origin == KeyRecord.Imported || Array.Exists(key.Record.Materials, stored => stored.Id == material);
+        var hasMaterial =
+            materialId is null || key.Record.Origin == KeyRecord.Imported || Array.Exists(key.Record.Materials, stored => stored.Id == materialId);
         return hasMaterial ? null : "missing the needed key material";
     }
 
+    // Returns why no program can read the secret, or null if there is no such cause.
     private string? CauseOf(SecretKeyUse use, UserCalls? users)
     {
         KnownKey[] keys = [.. use.Keys.Select(state.Key).OfType<KnownKey>()];
@@ -77,8 +80,13 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
     {
         var context = EncryptionContext.Of(secret.ToEncryptionContext());
         var outlook = new Outlook(KeyPermissions.Facts | Known.Session | Known.EncryptionContext, "kms:Decrypt");
-        return users.FindCaller(userId) is { } caller
-            && access.Forecast(BeginDecrypt(users, caller, key.Record.Region), "Decrypt", KeyView.Of(state, key), alias: null, outlook, context) is null;
+        if (users.FindCaller(userId) is not { } caller)
+        {
+            return false;
+        }
+
+        var call = BeginDecrypt(users, caller, key.Record.Region);
+        return access.Forecast(call, "Decrypt", KeyView.Of(state, key), alias: null, outlook, context) is null;
     }
 
     private IEnumerable<string> CausesIn(IGrouping<KmipScope, KmipClient> clients, UserCalls? users)
@@ -102,13 +110,13 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
     private bool MayRead(KmipClient client, KnownKey key, UserCalls users)
     {
         var call = BeginDecrypt(users, new Caller(client.Account, client.UserArn, client.UserId), client.Region);
-        return client.HasUser(call)
-            && state
-                .Kmip.In(client.Place)
-                .Where(stored => stored.Deletion is null && stored.Key == key.Record.Id)
-                .Take(MaxTriedObjects)
-                .Where(stored => Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action => Allows(action, stored)))
-                .Any(stored => !access.IsDeniedToKmip(call, "Decrypt", KeyView.Of(state, key), ObjectEncryption.ContextOf(stored.Scope, stored.Id)));
+        return client.HasUser(call) && state.Kmip.In(client.Place).Where(NeedsKey).Take(MaxTriedObjects).Any(IsReadable);
+
+        bool NeedsKey(KmipObject stored) => stored.Deletion is null && stored.Key == key.Record.Id;
+
+        bool IsReadable(KmipObject stored) =>
+            Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action => Allows(action, stored))
+            && !access.IsDeniedToKmip(call, "Decrypt", KeyView.Of(state, key), ObjectEncryption.ContextOf(stored.Scope, stored.Id));
 
         bool Allows(string action, KmipObject stored) => call.Rights.Forecast(action, stored.Arn, Known.Session | Known.Arn) == Decision.Allowed;
     }

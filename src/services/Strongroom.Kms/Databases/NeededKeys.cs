@@ -33,13 +33,14 @@ internal sealed class NeededKeys(MissingObjects missing)
         var isScheduled = before.DeletionWait is null && after.DeletionWait is not null;
         var remainingIds = InUse(after).Select(material => material.Id);
         var losesMaterial = InUse(before).Any(material => !remainingIds.Contains(material.Id));
-        var isLasting = InUse(before).Any() && before.Materials.All(material => material.IsPending || material is { IsThere: true, ValidTo: null });
-        var getsExpiry = isLasting && InUse(after).Any(material => material.ValidTo is not null);
+        var hadNoExpiry = InUse(before).Any() && before.Materials.All(material => material.IsPending || material is { IsThere: true, ValidTo: null });
+        var getsExpiry = hadNoExpiry && InUse(after).Any(material => material.ValidTo is not null);
         return isScheduled || losesMaterial || getsExpiry;
     }
 
     private static IEnumerable<Material> InUse(KeyRecord key) => key.Materials.Where(material => material is { IsThere: true, IsPending: false });
 
+    // Returns who needs the key and what to do instead, for an error message. Returns null if nothing needs the key.
     private string? NeedOf(ChangeSet set, KeyRecord key)
     {
         if (set.State.Kmip.NeedOf(key.Name) is { } user)

@@ -20,10 +20,10 @@ public sealed record SecretKeyUse(VaultSecret Secret, string KeyId, string Mater
     {
         var isBase64 = secret.Ciphertext is { } text && Base64.IsValid(text);
         var name = isBase64 ? CiphertextName.Read(Convert.FromBase64String(secret.Ciphertext!)) : null;
-        return name is null ? null : new(secret, name.Key, name.Material);
+        return name is null ? null : new SecretKeyUse(secret, name.Key, name.Material);
     }
 
-    /// <summary>Returns the secrets that data may need.</summary>
+    /// <summary>Returns the secrets that have a data key and are not retired, each with its KMS key.</summary>
     internal static IEnumerable<SecretKeyUse> In(RecordSet records)
     {
         var vaultSettings = records.All(ServiceSettings.Kind).Where(entry => entry.Service == ServiceSettings.Vault);

@@ -4,8 +4,8 @@ using Strongroom.Kms.HsmCalls;
 namespace Strongroom.Kms.Deletion;
 
 /// <summary>
-/// Ensures that the HSMs know the same about deletions as the records. There can be differences for several reasons: a server was
-/// killed before it informed the HSMs, HSMs could not be reached, or a message of another server arrived late.
+/// Keeps the HSMs' deletions equal to the records. They can differ if a server was killed before it informed the HSMs,
+/// if the HSMs could not be reached, or if another server's message arrived late.
 /// </summary>
 internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyFleet fleet, PassedTime passed, TimeProvider time)
 {
@@ -15,7 +15,7 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
     private readonly Dictionary<KeyName, int> _confirmed = [];
     private long? _compared;
 
-    /// <summary>Informs the HSMs that a key will be deleted. Each call tries this again until the HSMs have confirmed it.</summary>
+    /// <summary>Informs the HSMs that a key will be deleted, unless they have already confirmed it.</summary>
     public async Task TellAsync(KeyRecord key, CancellationToken cancel)
     {
         var isConfirmed = _confirmed.TryGetValue(key.Name, out var decision) && decision == key.Decisions;
@@ -47,12 +47,8 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
             }
 
             // The HSMs accept only a decision with a higher number than theirs. So raise the number, and resend.
-            var renumbered = await changes.ChangeAsync(
-                key.Name,
-                KeyNeed.None,
-                old => old.Decisions == key.Decisions ? old with { Decisions = Math.Max(old.Decisions, (int)end.Version) + 1 } : old,
-                cancel
-            );
+            KeyRecord Renumber(KeyRecord old) => old.Decisions == key.Decisions ? old with { Decisions = Math.Max(old.Decisions, (int)end.Version) + 1 } : old;
+            var renumbered = await changes.ChangeAsync(key.Name, KeyNeed.None, Renumber, cancel);
             try
             {
                 if (IsEnding(renumbered) == IsEnding(key)) // Otherwise, somebody has just made a newer decision.
@@ -70,5 +66,6 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
         _compared = time.GetTimestamp();
     }
 
+    // Whether the HSMs must count down to this key's deletion. They do so only for a key's last region.
     private bool IsEnding(KeyRecord key) => key is { DeletionWait: not null, IsUnmade: false } && KeyDeletion.IsLast(key, state);
 }

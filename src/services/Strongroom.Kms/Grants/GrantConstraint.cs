@@ -8,10 +8,7 @@ internal static class GrantConstraint
     private const int MaxPairs = 8;
     private const int MaxValueLength = 384;
 
-    /// <summary>
-    /// Returns the request's constraints by name. Old SDKs for Java send both kinds, and leave the unused one empty. The empty one is omitted
-    /// here, because no request could satisfy both.
-    /// </summary>
+    /// <summary>Omits the empty second constraint of old Java SDKs, because no request could satisfy both.</summary>
     public static IEnumerable<KeyValuePair<string, JsonNode?>> Of(JsonObject constraints)
     {
         var unused = (constraints[Equal], constraints[Subset]) switch

@@ -2,10 +2,7 @@ using Strongroom.Kms.Access;
 
 namespace Strongroom.Kms.Grants;
 
-/// <summary>
-/// ListGrantDetails, which AWS does not have: searches and counts a key's grants, and returns a page of them. The newest
-/// come first. It needs the permission of ListGrants.
-/// </summary>
+/// <summary>ListGrantDetails (not in AWS) searches a key's grants, newest first. It needs kms:ListGrants.</summary>
 internal sealed class GrantDetailsList(KmsState state, KeyAccess access, GrantOperations grants)
 {
     private const int DefaultLimit = 50;

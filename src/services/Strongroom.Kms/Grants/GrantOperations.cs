@@ -14,10 +14,10 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
     {
         var knownKey = access.Require(call);
         var key = knownKey.Record;
-        var wanted = Read(call, key);
-        GrantRules.CheckDelegation(state.GrantsOf(key.Name), knownKey, call, wanted);
+        var newGrant = Read(call, key);
+        GrantRules.CheckDelegation(state.GrantsOf(key.Name), knownKey, call, newGrant);
         UseRequest.EndDryRun(call);
-        var lockName = wanted.Name is null ? wanted.Path : key.Name.Path; // A named grant must not be added twice.
+        var lockName = newGrant.Name is null ? newGrant.Path : key.Name.Path; // A named grant must not be added twice.
         var grant = await records.ChangeUnderLockAsync(lockName, Add, cancel);
         return new JsonObject { ["GrantToken"] = GrantTokens.Of(grant), ["GrantId"] = grant.Id };
 
@@ -27,7 +27,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
             var grants = set.State.GrantsOf(key.Name);
 
             // If a request with a name is repeated, it returns the same grant.
-            if (wanted.Name is not null && grants.Like(wanted).Find(old => old.Name == wanted.Name && IsSame(old, wanted)) is { } existing)
+            if (newGrant.Name is not null && grants.Like(newGrant).Find(old => old.Name == newGrant.Name && IsSame(old, newGrant)) is { } existing)
             {
                 return existing;
             }
@@ -37,8 +37,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
                 throw KmsErrors.Limit($"A key has at most {MaxPerKey} grants.");
             }
 
-            set.Put(wanted);
-            return wanted;
+            set.Put(newGrant);
+            return newGrant;
         }
     }
 
@@ -49,8 +49,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         var id = call.Input.OptionalText("GrantId");
         var grantee = PrincipalIn(call.Input, "GranteePrincipal");
         var isForService = call.Input.ContainsKey("GranteeServicePrincipal"); // No grant here has such a grantee.
-        var all = isForService ? [] : Filter(grants, id, grantee);
-        return Task.FromResult(Paging.Of(call, "Grants", 50, all, grant => grant.Id, grant => Show(call, grant), most: 100));
+        var matches = isForService ? [] : Filter(grants, id, grantee);
+        return Task.FromResult(Paging.Of(call, "Grants", 50, matches, grant => grant.Id, grant => Show(call, grant), most: 100));
     }
 
     private static IEnumerable<GrantRecord> Filter(KeyGrants grants, string? id, string? grantee)
@@ -83,9 +83,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
                 : null;
     }
 
-    /// <summary>
-    /// Ends a grant. The retiring principal and the account that created the grant can do this. The grantee can do it if the grant includes RetireGrant.
-    /// </summary>
+    /// <summary>Allowed for the retiring principal, the issuing account, and a grantee who has RetireGrant.</summary>
     public async Task<JsonObject> RetireAsync(AwsCall call, CancellationToken cancel)
     {
         var grant = (call.Input.OptionalText("GrantToken"), call.Input.OptionalText("KeyId"), call.Input.OptionalText("GrantId")) switch
@@ -98,17 +96,17 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         call.IsAbout(arn);
         var isRetirer = grant.Retirer is { } retirer && call.Caller.Is(retirer) && (grant.RetirerId is null || call.Caller.Is(grant.RetirerId));
         var isGrantee = call.Caller.Is(grant.Grantee) && GrantRules.IsFor(grant, call.Caller);
-        var isNamed = isRetirer || (isGrantee && grant.Operations.Contains("RetireGrant"));
+        var isAllowedByGrant = isRetirer || (isGrantee && grant.Operations.Contains("RetireGrant"));
         var accountArn = $"arn:aws:iam::{call.Caller.AccountId}:root";
         var mayAccountRetire = call.Caller.AccountId == grant.Issuer || grant.Retirer == accountArn;
-        if (!isNamed && !mayAccountRetire)
+        if (!isAllowedByGrant && !mayAccountRetire)
         {
             throw call.Rights.Denied("kms:RetireGrant", arn, "because no resource-based policy allows the kms:RetireGrant action");
         }
 
-        if (state.Key(grant.KeyName) is { } retired)
+        if (state.Key(grant.KeyName) is { } grantedKey)
         {
-            RequestConditions.AddKey(call, retired.Record);
+            RequestConditions.AddKey(call, grantedKey.Record);
         }
 
         if (grant.RequiredContext is { } constraint)
@@ -118,33 +116,36 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         }
 
         // An account must delegate this to its users. A principal that the grant names needs no policy, but a denial takes precedence.
-        if (!isNamed || call.Rights.Decide("kms:RetireGrant", arn) == Aws.Policies.Decision.Denied)
+        if (!isAllowedByGrant || call.Rights.Decide("kms:RetireGrant", arn) == Aws.Policies.Decision.Denied)
         {
             call.Rights.Require("kms:RetireGrant", arn);
         }
 
-        UseRequest.EndDryRun(call);
-        return await DeleteAsync(grant, cancel);
+        return await DeleteAsync(call, grant, cancel);
     }
 
     public async Task<JsonObject> RevokeAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call).Record;
         var grant = state.GrantsOf(key.Name).ById.GetValueOrDefault(call.Input.Text("GrantId")) ?? throw NoGrant(call.Input.Text("GrantId"));
-        UseRequest.EndDryRun(call);
-        return await DeleteAsync(grant, cancel);
+        return await DeleteAsync(call, grant, cancel);
     }
 
-    private async Task<JsonObject> DeleteAsync(GrantRecord grant, CancellationToken cancel)
+    // Deletes a grant, unless the call is a dry run.
+    private async Task<JsonObject> DeleteAsync(AwsCall call, GrantRecord grant, CancellationToken cancel)
     {
+        UseRequest.EndDryRun(call);
         await records.ChangeAsync(Delete, cancel);
         return [];
 
         void Delete(ChangeSet set) => set.Delete((set.Grant(grant.KeyName, grant.Id) ?? throw NoGrant(grant.Id)).Path);
     }
 
-    private GrantRecord FindById(AwsCall call, string key, string id) =>
-        state.GrantsOf(new KeyName(call.Region, access.Parse(key, call, takesAlias: false).Id!)).ById.GetValueOrDefault(id) ?? throw NoGrant(id);
+    private GrantRecord FindById(AwsCall call, string key, string id)
+    {
+        var keyName = new KeyName(call.Region, access.Parse(key, call, takesAlias: false).Id!);
+        return state.GrantsOf(keyName).ById.GetValueOrDefault(id) ?? throw NoGrant(id);
+    }
 
     private GrantRecord Read(AwsCall call, KeyRecord key)
     {
@@ -205,8 +206,13 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
 
     private static bool FitsKey(string operation, KeyRecord key)
     {
+        if (operation == "GetPublicKey")
+        {
+            return KeyKinds.IsAsymmetric(key.Spec);
+        }
+
         var fitsSpec = key.Spec == KeyKinds.Symmetric || !operation.StartsWith("GenerateDataKey", StringComparison.Ordinal);
-        return operation == "GetPublicKey" ? KeyKinds.IsAsymmetric(key.Spec) : Access.OperationRule.Of(operation).Usage == key.Usage && fitsSpec;
+        return Access.OperationRule.Of(operation).Usage == key.Usage && fitsSpec;
     }
 
     // Grants store their principals with the partition aws.

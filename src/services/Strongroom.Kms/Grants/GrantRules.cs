@@ -8,8 +8,8 @@ internal static class GrantRules
 {
     /// <summary>Whether a grant allows the caller an operation.</summary>
     /// <param name="context">The encryption context of the data. Null if the operation has none; then constraints have no effect.</param>
-    /// <param name="own">The decision of the caller's own policies. A grant to a whole account takes effect only if they allow the operation too.</param>
-    public static bool Allow(KeyGrants grants, AwsCall call, string operation, EncryptionContext? context, Decision own)
+    /// <param name="ownDecision">From the caller's own policies. A grant to a whole account needs their Allow.</param>
+    public static bool Allow(KeyGrants grants, AwsCall call, string operation, EncryptionContext? context, Decision ownDecision)
     {
         if (grants.ById.IsEmpty)
         {
@@ -18,7 +18,7 @@ internal static class GrantRules
 
         var toCaller = ArnsOf(call.Caller).SelectMany(arn => Of(grants, arn, context));
         return toCaller.Any(grant => IsFor(grant, call.Caller) && Covers(grant, operation, context))
-            || (own == Decision.Allowed && ToAccount().Any(grant => Covers(grant, operation, context)));
+            || (ownDecision == Decision.Allowed && ToAccount().Any(grant => Covers(grant, operation, context)));
 
         IEnumerable<GrantRecord> ToAccount() => Of(grants, $"arn:aws:iam::{call.Caller.AccountId}:root", context);
     }
@@ -28,11 +28,11 @@ internal static class GrantRules
     /// constraints that are the same or stricter.
     /// </summary>
     /// <exception cref="AwsException">AccessDeniedException: the new grant allows more than that.</exception>
-    public static void CheckDelegation(KeyGrants grants, KnownKey key, AwsCall call, GrantRecord wanted)
+    public static void CheckDelegation(KeyGrants grants, KnownKey key, AwsCall call, GrantRecord newGrant)
     {
         var account = $"arn:aws:iam::{call.Caller.AccountId}:root";
         var callersGrants = ArnsOf(call.Caller).Append(account).SelectMany(grants.Of);
-        if (!KeyAccess.IsAllowedWithoutGrant(call, "CreateGrant", key) && !callersGrants.Any(Delegates))
+        if (!KeyAccess.IsAllowedWithoutGrant(call, "CreateGrant", key) && !callersGrants.Any(PermitsNewGrant))
         {
             throw call.Rights.Denied(
                 "kms:CreateGrant",
@@ -41,17 +41,17 @@ internal static class GrantRules
             );
         }
 
-        bool Delegates(GrantRecord grant) =>
+        bool PermitsNewGrant(GrantRecord grant) =>
             IsFor(grant, call.Caller)
             && grant.Operations.Contains("CreateGrant")
-            && wanted.Operations.All(operation =>
+            && newGrant.Operations.All(operation =>
                 grant.Operations.Contains(operation) && MayUse(call, operation, key, needsOwnPolicy: grant.Grantee == account)
             )
             && KeepsConstraintsOf(grant);
 
         bool KeepsConstraintsOf(GrantRecord grant) =>
-            (grant.ContextEquals is null || IsSame(grant.ContextEquals, wanted.ContextEquals))
-            && (grant.ContextSubset is null || (wanted.RequiredContext is { } entries && Includes(entries, grant.ContextSubset)));
+            (grant.ContextEquals is null || IsSame(grant.ContextEquals, newGrant.ContextEquals))
+            && (grant.ContextSubset is null || (newGrant.RequiredContext is { } entries && Includes(entries, grant.ContextSubset)));
     }
 
     public static bool IsSame(Dictionary<string, string>? first, Dictionary<string, string>? second) =>
@@ -60,7 +60,8 @@ internal static class GrantRules
     /// <summary>Whether the grant is for this caller, and not for an earlier user with the same name.</summary>
     public static bool IsFor(GrantRecord grant, Caller caller) => grant.GranteeId is null || caller.Is(grant.GranteeId);
 
-    // Whether the caller may use the operation. Denials beat grants. An account's grant needs the user's own policy.
+    // Whether policies let a grant take effect. No policy may deny the operation. If the grant is for a whole account,
+    // the caller's own policy must also allow it.
     private static bool MayUse(AwsCall call, string operation, KnownKey key, bool needsOwnPolicy)
     {
         var (byCaller, byKey) = KeyAccess.Decide(call, $"kms:{operation}", key);

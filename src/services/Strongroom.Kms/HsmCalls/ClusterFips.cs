@@ -18,6 +18,12 @@ internal sealed class ClusterFips(KeyFleet fleet)
     private async Task<bool> IsOnAsync(string setting, CancellationToken cancel)
     {
         _isOtherMode = _isOtherMode || (await fleet.AskAsync<GetClusterInfoRequest, GetClusterInfoReply>(new(), cancel)).Mode != "FIPS";
-        return !_isOtherMode && (await fleet.AskAsync<ListSettingsRequest, ListSettingsReply>(new(), cancel)).Settings.Contains(new(setting, "on"));
+        if (_isOtherMode)
+        {
+            return false;
+        }
+
+        var reply = await fleet.AskAsync<ListSettingsRequest, ListSettingsReply>(new(), cancel);
+        return reply.Settings.Contains(new(setting, "on"));
     }
 }

@@ -29,7 +29,7 @@ internal sealed class Enrolment(KeyFleet fleet, bool isShared)
         {
             await AskAsync(deadline.Token);
         }
-        catch (Exception silent) when (!isShared && !cancel.IsCancellationRequested && silent is AwsException or OperationCanceledException)
+        catch (Exception unanswered) when (!isShared && !cancel.IsCancellationRequested && unanswered is AwsException or OperationCanceledException)
         {
             // No HSM has answered. A server with its own records continues, so that keys can still be disabled.
         }
@@ -40,6 +40,7 @@ internal sealed class Enrolment(KeyFleet fleet, bool isShared)
         }
     }
 
+    /// <summary>Repeats the check until stopped. If no HSM answers, the next round asks again.</summary>
     public Task RunAsync(CancellationToken stop) =>
         Background.RepeatAsync(Interval, TimeProvider.System, AskAsync, failed => failed is AwsException, _ => { }, stop);
 

@@ -30,6 +30,7 @@ internal sealed class FleetClient(HsmClient first) : IAsyncDisposable
         }
     }
 
+    /// <summary>Uses a new identity once the HSMs accept it. If that fails, the current identity stays.</summary>
     public async Task SwitchAsync(HsmClientOptions options, CancellationToken cancel)
     {
         var next = new HsmClient(options);

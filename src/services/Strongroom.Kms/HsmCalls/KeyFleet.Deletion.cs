@@ -7,7 +7,7 @@ internal sealed partial class KeyFleet
 {
     /// <summary>Schedules or cancels a deletion. A scheduled key is refused at once, and later for good.</summary>
     /// <param name="days">The waiting period in days; 0 if the key will not be deleted.</param>
-    /// <param name="version"><see cref="KeyRecord.Decisions"/>. The HSMs ignore a message unless it has grown.</param>
+    /// <param name="version"><see cref="KeyRecord.Decisions"/>. The HSMs ignore a number that has not grown.</param>
     public async Task SetEndAsync(string request, string key, int days, int version, CancellationToken cancel)
     {
         var message = new SetKeyEndRequest(request, key, (ulong)days, (ulong)version);

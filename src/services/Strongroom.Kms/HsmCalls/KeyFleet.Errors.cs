@@ -65,13 +65,13 @@ internal sealed partial class KeyFleet
         failed switch
         {
             HsmRefusedException { Rv: Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange } => KmsErrors.InvalidCiphertext,
-            HsmRefusedException { Rv: Ckr.KeyHandleInvalid } refusal => new AwsException("KMSInvalidStateException", Sentence(refusal.Cause)),
+            HsmRefusedException { Rv: Ckr.KeyHandleInvalid } refusal => KmsErrors.InvalidState(Sentence(refusal.Cause)),
             HsmRefusedException { Rv: Ckr.KeyTypeInconsistent or Ckr.MechanismInvalid or Ckr.DataInvalid } refusal => KmsErrors.Unsupported(
                 Sentence(refusal.Cause)
             ),
             HsmRefusedException refusal => KmsErrors.Internal(refusal.Cause),
             HsmUnreachableException unreachable => OnUnreachable(unreachable),
-            HsmNotTrustedException foreign => OnNotTrusted(foreign),
+            HsmNotTrustedException untrusted => OnNotTrusted(untrusted),
             ObjectDisposedException => KmsErrors.Unavailable("this server is connecting to the HSMs again"),
             _ => null,
         };
@@ -82,7 +82,8 @@ internal sealed partial class KeyFleet
         return KmsErrors.Unavailable(unreachable.Message);
     }
 
-    // Whether the cluster has other HSMs now, and no known one answers. While one does, the client follows by itself.
+    // Whether the cluster has other HSMs now, and none of the client's HSMs answers.
+    // While one of them answers, the client finds the new HSMs by itself.
     private async Task<bool> IsCutOffAsync()
     {
         if (!await areOthers!())
@@ -102,7 +103,7 @@ internal sealed partial class KeyFleet
         }
     }
 
-    // Completing Unknown makes the KMS start again with the current HSMs. Only one check runs at a time.
+    // Signals the KMS to restart with the cluster's current HSMs if `hasLostHsms` says so. One check runs at a time.
     private async Task RestartKmsIfAsync(Func<Task<bool>>? hasLostHsms)
     {
         if (hasLostHsms is null || Interlocked.Exchange(ref _searching, 1) == 1)
@@ -127,10 +128,10 @@ internal sealed partial class KeyFleet
         }
     }
 
-    private AwsException OnNotTrusted(HsmNotTrustedException foreign)
+    private AwsException OnNotTrusted(HsmNotTrustedException untrusted)
     {
         _unknown.TrySetResult(); // The KMS starts again, because the cluster may have a new TLS key.
-        return KmsErrors.Unavailable(foreign.Message);
+        return KmsErrors.Unavailable(untrusted.Message);
     }
 
     private static string Sentence(string cause) => string.Create(CultureInfo.InvariantCulture, $"{char.ToUpperInvariant(cause[0])}{cause[1..]}.");

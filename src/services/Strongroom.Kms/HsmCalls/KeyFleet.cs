@@ -23,10 +23,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     // 1 while this object checks whether the cluster has other HSMs.
     private int _searching;
 
-    /// <summary>
-    /// Completes when the HSMs can no longer prove that they belong to the cluster, for example because the cluster has a new TLS key.
-    /// Also completes when all HSMs are gone and the cluster was restored on others.
-    /// </summary>
+    /// <summary>Completes when the HSMs are not trusted (as after a new TLS key), or a restore replaced all.</summary>
     public Task Unknown => _unknown.Task;
 
     public FleetClient Hsms { get; } = new(hsms);
@@ -101,10 +98,11 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     }
 
     /// <summary>Reports the records' metadata key epoch to the HSMs, and returns which keys must be rotated.</summary>
-    /// <param name="reached">The epoch of the records' head; 0 only asks.</param>
+    /// <param name="reached">The epoch of the key that seals the records' head. 0 reports nothing.</param>
     public async Task<FollowKmsRotationReply> FollowRotationAsync(ulong reached, CancellationToken cancel)
     {
         var reply = await AskIfSupportedAsync<FollowKmsRotationRequest, FollowKmsRotationReply>(new(reached), cancel);
+        // HSMs without this function have only the first metadata key, and never ask for a rotation.
         return reply ?? new FollowKmsRotationReply(Epoch: 1, Reached: 0, Oldest: 0, NextKey: default, IsDue: false);
     }
 
@@ -142,7 +140,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         }
     }
 
-    /// <summary>Generates a data key and encrypts it.</summary>
+    /// <summary>Generates a data key and encrypts it. The plaintext is returned only if `reveal` is true.</summary>
     public async Task<(ReadOnlyMemory<byte> Ciphertext, ReadOnlyMemory<byte> Plaintext)> DrawAsync(
         Sealed key,
         byte[] context,
@@ -224,9 +222,9 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.MechanismInvalid && algorithm.EndsWith(AnySalt, StringComparison.Ordinal))
         {
             // FIPS mode and HSMs before 0.8.0 accept only a salt that is as long as the hash.
-            var strict = algorithm[..^AnySalt.Length];
-            var isValid = await VerifyAsync(key, strict, isDigest, data, signature, cancel);
-            if (!isValid && CryptoOperations.PssSalt.HasOtherLength(key.Material.PublicKey, strict, signature.Span))
+            var fixedSalt = algorithm[..^AnySalt.Length];
+            var isValid = await VerifyAsync(key, fixedSalt, isDigest, data, signature, cancel);
+            if (!isValid && CryptoOperations.PssSalt.HasOtherLength(key.Material.PublicKey, fixedSalt, signature.Span))
             {
                 throw KmsErrors.Unsupported(
                     "The signature's salt is not as long as the hash. FIPS mode and HSMs before 0.8.0 can't verify it. Verify it with the public key."
@@ -279,7 +277,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         }
     }
 
-    /// <summary>Imports the material of a test key, and wipes it. Only TLS protects it, because an RSA key for each import would delay the start.</summary>
+    /// <summary>Imports and wipes a test key. Only TLS protects it: an RSA key per import would slow the start.</summary>
     public async Task<Material> SeedAsync(string request, KeyRecord key, byte[] material, CancellationToken cancel)
     {
         using var clearedOnExit = new ClearedBytes(material);

@@ -26,6 +26,7 @@ internal sealed class ProviderWatch(bool hasProvider, Func<CancellationToken, Ta
         }
     }
 
+    /// <summary>Repeats the check until stopped. If no HSM answers, the next round asks again.</summary>
     public Task RunAsync(CancellationToken stop) =>
         Background.RepeatAsync(Interval, TimeProvider.System, AskAsync, failed => failed is AwsException, _ => { }, stop);
 

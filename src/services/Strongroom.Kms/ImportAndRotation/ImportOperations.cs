@@ -20,25 +20,26 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
             throw KmsErrors.Unsupported($"Wrapping algorithm {algorithm} with wrapping key spec {spec} is not supported.");
         }
 
-        if (algorithm.StartsWith("RSAES", StringComparison.Ordinal) && key.Spec.StartsWith("RSA_", StringComparison.Ordinal))
+        var wrapsWithRsaOnly = algorithm.StartsWith("RSAES", StringComparison.Ordinal);
+        if (wrapsWithRsaOnly && key.Spec.StartsWith("RSA_", StringComparison.Ordinal))
         {
             throw KmsErrors.Invalid($"Wrapping algorithm {algorithm} can't wrap a private key of spec {key.Spec}: use RSA_AES_KEY_WRAP_SHA_256.");
         }
 
-        if (algorithm.StartsWith("RSAES", StringComparison.Ordinal) && (key.Spec, spec) == ("ECC_NIST_P521", "RSA_2048"))
+        if (wrapsWithRsaOnly && (key.Spec, spec) == ("ECC_NIST_P521", "RSA_2048"))
         {
             throw KmsErrors.Invalid(
                 $"A private key of spec {key.Spec} is too long for wrapping algorithm {algorithm} with wrapping key spec {spec}: use RSA_3072, RSA_4096 or RSA_AES_KEY_WRAP_SHA_256."
             );
         }
 
-        var begun = await fleet.BeginImportAsync(call.RequestId, key.Id, spec, cancel);
+        var parameters = await fleet.BeginImportAsync(call.RequestId, key.Id, spec, cancel);
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
-            ["ImportToken"] = Convert.ToBase64String(ImportToken.Write(algorithm, begun.ImportToken)),
-            ["PublicKey"] = Convert.ToBase64String(begun.PublicKey.Span),
-            ["ParametersValidTo"] = begun.Until,
+            ["ImportToken"] = Convert.ToBase64String(ImportToken.Write(algorithm, parameters.ImportToken)),
+            ["PublicKey"] = Convert.ToBase64String(parameters.PublicKey.Span),
+            ["ParametersValidTo"] = parameters.Until,
         };
     }
 
@@ -52,7 +53,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
             ValidTo = validTo,
             Description = call.Input.OptionalText("KeyMaterialDescription"),
         };
-        if (call.Input.OptionalText("KeyMaterialId") is { } named && named != material.Id)
+        if (call.Input.OptionalText("KeyMaterialId") is { } expectedId && expectedId != material.Id)
         {
             throw WrongMaterial();
         }
@@ -75,6 +76,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
         return Members.Compact(new JsonObject { ["KeyId"] = key.Arn, ["KeyMaterialId"] = id });
     }
 
+    // Returns the key with imported material: reimported, its first one, or a new one that waits for a rotation.
     private static KeyRecord WithMaterial(KeyRecord key, Material material, bool isNew)
     {
         if (Array.Find(key.Materials, old => old.Id == material.Id) is { } earlier)
@@ -107,8 +109,7 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
 
         if (Array.Find(key.Materials, old => old.IsPending) is { } pending)
         {
-            throw new AwsException(
-                "KMSInvalidStateException",
+            throw KmsErrors.InvalidState(
                 $"New key material (id: {material.Id}) cannot be imported into KMS key {key.Arn}, because another key material (id: {pending.Id}) is pending rotation."
             );
         }

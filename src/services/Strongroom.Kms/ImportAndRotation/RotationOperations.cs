@@ -2,9 +2,7 @@ using Strongroom.Kms.Access;
 
 namespace Strongroom.Kms.ImportAndRotation;
 
-/// <summary>
-/// Key rotation. The new material encrypts, and all old material can still decrypt. Only symmetric keys rotate. Multi-Region keys rotate at their primary.
-/// </summary>
+/// <summary>Rotates symmetric keys; multi-Region keys at their primary. Old material still decrypts.</summary>
 internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyChange changes, Rotating rotating, TimeProvider time)
 {
     private const int DefaultDays = 365;
@@ -70,8 +68,8 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
         var key = RequireRotatable(call, allowsImported: true);
-        var all = call.Input.OptionalText("IncludeKeyMaterial") == "ALL_KEY_MATERIAL";
-        var shown = key.Materials.Index().Where(item => all || item.Item.Rotated is not null);
+        var includesAll = call.Input.OptionalText("IncludeKeyMaterial") == "ALL_KEY_MATERIAL";
+        var shown = key.Materials.Index().Where(item => includesAll || item.Item.Rotated is not null);
         return Task.FromResult(Paging.Of(call, "Rotations", 100, shown, item => $"{item.Index:D4}", item => Show(key, item.Item)));
     }
 
@@ -130,17 +128,19 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
             throw KmsErrors.Unsupported(message: "");
         }
 
-        if (key.Origin != KeyRecord.FromKms && !(allowsImported && key.Origin == KeyRecord.Imported))
+        var hasAllowedOrigin = key.Origin == KeyRecord.FromKms || (allowsImported && key.Origin == KeyRecord.Imported);
+        if (!hasAllowedOrigin)
         {
             throw KmsErrors.Origin(key.Arn, key.Origin);
         }
 
-        if (key.Service is not null && call.Operation != "ListKeyRotations")
+        var changesKey = call.Operation != "ListKeyRotations";
+        if (changesKey && key.Service is not null)
         {
             throw KmsErrors.Managed(key.Arn);
         }
 
-        if (key is { IsMultiRegion: true, IsPrimary: false } && call.Operation != "ListKeyRotations")
+        if (changesKey && key is { IsMultiRegion: true, IsPrimary: false })
         {
             throw KmsErrors.NotPrimary(key.Arn);
         }

@@ -17,24 +17,25 @@ internal sealed class KeyChange(RecordStore records, KeyAccess access, NeededKey
 
     /// <summary>Changes a key. If it is a multi-Region key, the properties that all its regions share change in all of them at once.</summary>
     /// <param name="need">The state that the key must still have.</param>
-    public Task<KeyRecord> ChangeAsync(KeyName name, KeyNeed need, Func<KeyRecord, KeyRecord> change, CancellationToken cancel) =>
-        records.ChangeAsync(
-            set =>
-            {
-                var old = set.Key(name) ?? throw KmsErrors.NoKey(name.Id);
-                KeyStates.Require(set.State.Key(name)!.Record, need);
-                var changed = change(old);
-                if (changed != old)
-                {
-                    needed.Check(set, set.State.Key(name)!.Record, changed);
-                    set.Put(changed);
-                    UpdateOtherRegions(set, changed);
-                }
+    public Task<KeyRecord> ChangeAsync(KeyName name, KeyNeed need, Func<KeyRecord, KeyRecord> change, CancellationToken cancel)
+    {
+        return records.ChangeAsync(PutIfChanged, cancel);
 
-                return changed;
-            },
-            cancel
-        );
+        KeyRecord PutIfChanged(ChangeSet set)
+        {
+            var old = set.Key(name) ?? throw KmsErrors.NoKey(name.Id);
+            KeyStates.Require(set.State.Key(name)!.Record, need);
+            var changed = change(old);
+            if (changed != old)
+            {
+                needed.Check(set, set.State.Key(name)!.Record, changed);
+                set.Put(changed);
+                UpdateOtherRegions(set, changed);
+            }
+
+            return changed;
+        }
+    }
 
     public static IEnumerable<string> RegionsOf(KeyRecord key) => [key.PrimaryRegion!, .. key.ReplicaRegions];
 
@@ -69,6 +70,8 @@ internal sealed class KeyChange(RecordStore records, KeyAccess access, NeededKey
         }
     }
 
+    // All regions share generated material. Imported material is imported in each region, so only the primary's
+    // list of materials is shared, without its tokens.
     private static Material[] SharedMaterials(KeyRecord replica, KeyRecord changed)
     {
         if (changed.Origin != KeyRecord.Imported)

@@ -17,15 +17,15 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
         var key = Read(call);
-        var id = call.Input.OptionalText("NewKeyId");
-        NewKeyAccess.Require(call, key, id is null ? [] : ["kms:CreateKeyWithId"]);
-        id ??= isDevelopment ? LocalStackTags.IdOf(key) : null;
-        key = id is null ? key : await WithIdAsync(key, id, cancel);
+        var chosenId = call.Input.OptionalText("NewKeyId");
+        NewKeyAccess.Require(call, key, chosenId is null ? [] : ["kms:CreateKeyWithId"]);
+        chosenId ??= isDevelopment ? LocalStackTags.IdOf(key) : null;
+        key = chosenId is null ? key : await WithIdAsync(key, chosenId, cancel);
 
         // This comes after the permission checks, so that callers who can't create keys learn nothing about the key stores.
         key = inStores.Check(call, key);
         key = KeyPolicies.Apply(call, key);
-        key = await MakeAsync(call, key, isChosenId: id is not null, cancel);
+        key = await MakeAsync(call, key, isChosenId: chosenId is not null, cancel);
         return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(key, state) };
     }
 
@@ -64,7 +64,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         }
     }
 
-    public static AwsException Taken(string id) => new("AlreadyExistsException", $"The key id {id} is in use in this deployment.");
+    public static AwsException Taken(string id) => KmsErrors.AlreadyExists($"The key id {id} is in use in this deployment.");
 
     // Returns the key with a chosen id, which must be unused in all accounts and regions. The HSMs know keys only by
     // their id, so deleting a second key with the same id would also end the first one.
@@ -88,7 +88,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         // Migrations recognize a deleted copy by this message.
         if (await fleet.KnowsEndAsync(id, cancel))
         {
-            throw new AwsException("AlreadyExistsException", $"The key id {id} belonged to a deleted key.");
+            throw KmsErrors.AlreadyExists($"The key id {id} belonged to a deleted key.");
         }
 
         return key with

@@ -7,7 +7,7 @@ namespace Strongroom.Kms.Keys;
 /// <param name="keyState">The state to find, or null for all states.</param>
 internal sealed class KeyDetailsFilter(KmsState kmsState, string text, string? keyState)
 {
-    // With more matches than this, a walk by name fills a page sooner than the matches can be sorted.
+    // With more matches than this, reading all keys in order of name fills a page faster than sorting the matches.
     private const int MaxMatches = 2000;
 
     private readonly SearchValues<string> _text = SearchValues.Create([text], StringComparison.OrdinalIgnoreCase);

@@ -35,18 +35,18 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
             throw KmsErrors.Invalid("Offset and Descending need SortBy. NextToken and WithRegions can't be combined with SortBy.");
         }
 
-        var search = new KeyDetailsFilter(state, call.Input.OptionalText("Text") ?? "", call.Input.OptionalText("KeyState"));
-        var fewMatches = search.FewMatches(call.Region, call.Caller.AccountId);
+        var filter = new KeyDetailsFilter(state, call.Input.OptionalText("Text") ?? "", call.Input.OptionalText("KeyState"));
+        var fewMatches = filter.FewMatches(call.Region, call.Caller.AccountId);
         if (column is not null)
         {
             var all = fewMatches ?? state.IndexOf(call.Region, call.Caller.AccountId).Keys.Copy().Select(state.Now);
-            var matches = all.Where(key => visible.Matches(search, key)).ToArray();
+            var matches = all.Where(key => visible.Matches(filter, key)).ToArray();
             var page = visible.Sort(matches, column, call.Input.Flag("Descending")).Skip(call.Input.Number("Offset") ?? 0).Take(limit);
             return Task.FromResult(new JsonObject { ["Keys"] = Members.Array(page.Select(visible.Show)), ["Count"] = matches.Length });
         }
 
         var keys = fewMatches is null ? InOrder(call, MarkerOf(call), visible.SeesAliases, cancel) : Sort(fewMatches, MarkerOf(call), visible);
-        var entries = keys.Where(entry => visible.Matches(search, entry.Key)).Take(limit + 1).ToArray();
+        var entries = keys.Where(entry => visible.Matches(filter, entry.Key)).Take(limit + 1).ToArray();
         var answer = new JsonObject
         {
             ["Keys"] = Members.Array(entries.Take(limit).Select(entry => visible.Show(entry.Key))),
@@ -76,7 +76,7 @@ internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses 
         }
     }
 
-    // The order is that of InOrder, because "alias/" sorts before "key/".
+    // Returns the keys after a marker, in the same order as InOrder, because "alias/" sorts before "key/".
     private static IEnumerable<(string Marker, KnownKey Key)> Sort(KnownKey[] keys, string after, VisibleKeyDetails visible) =>
         keys.Select(key => (Marker: visible.NameOf(key), Key: key))
             .Where(entry => string.CompareOrdinal(entry.Marker, after) > 0)

@@ -32,9 +32,9 @@ internal static class KeyDocument
         };
         if (key.Origin == KeyRecord.Imported && key.Current is { IsThere: true })
         {
-            var ends = key.Materials.Min(material => material.ValidTo);
-            document["ExpirationModel"] = ends is null ? "KEY_MATERIAL_DOES_NOT_EXPIRE" : "KEY_MATERIAL_EXPIRES";
-            document["ValidTo"] = ends is { } end ? Members.Seconds(end) : null;
+            var firstExpiry = key.Materials.Min(material => material.ValidTo);
+            document["ExpirationModel"] = firstExpiry is null ? "KEY_MATERIAL_DOES_NOT_EXPIRE" : "KEY_MATERIAL_EXPIRES";
+            document["ValidTo"] = firstExpiry is { } end ? Members.Seconds(end) : null;
         }
 
         return Members.Compact(document);

@@ -44,7 +44,8 @@ internal sealed class KeySeeding(
         }
 
         Array.ForEach(regions, region => CheckLimitAndConflicts(key with { Region = region }, isNew));
-        foreach (var region in isNew ? [] : regions)
+        var regionsToUpdate = isNew ? [] : regions;
+        foreach (var region in regionsToUpdate)
         {
             WithSeed(call, State.Written(new KeyName(region, key.Id))!, key); // Throws if the update is not allowed.
         }
@@ -65,6 +66,7 @@ internal sealed class KeySeeding(
         return [];
     }
 
+    // Stores the aliases, and the key's record for each region. An existing key gets only the seed's policy and tags.
     private void Put(AwsCall call, ChangeSet set, KeyRecord[] copies, AliasRecord[] aliases, bool isNew)
     {
         foreach (var key in copies)
@@ -187,6 +189,7 @@ internal sealed class KeySeeding(
             materials.Add(material);
         }
 
+        // Each material after the first counts as a rotation.
         return [.. materials.Select((entry, index) => entry with { Rotated = index > 0 ? key.Created : null })];
     }
 }

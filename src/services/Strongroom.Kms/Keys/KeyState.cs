@@ -17,9 +17,7 @@ internal enum KeyState
     Unavailable,
 }
 
-/// <summary>
-/// The state that an operation requires of a key, from AWS's table of key states. Each value includes the requirements of the values before it.
-/// </summary>
+/// <summary>What an operation requires of a key, from AWS's table. Each value includes the earlier ones.</summary>
 internal enum KeyNeed
 {
     /// <summary>Any state is accepted.</summary>
@@ -66,25 +64,18 @@ internal static class KeyStates
     public static void Require(KeyRecord key, KeyNeed need, bool isAvailable = true)
     {
         var state = Of(key, isAvailable);
-        if (need >= KeyNeed.NotEnding && state is KeyState.Creating or KeyState.PendingDeletion or KeyState.PendingReplicaDeletion)
+        var refusedState = state switch
         {
-            var words = state switch
-            {
-                KeyState.Creating => "creating",
-                KeyState.PendingDeletion => "pending deletion",
-                _ => "pending replica deletion",
-            };
-            throw KmsErrors.State(key.Arn, words);
-        }
-
-        if (need >= KeyNeed.HasMaterial && state == KeyState.PendingImport)
+            KeyState.Creating when need >= KeyNeed.NotEnding => "creating",
+            KeyState.PendingDeletion when need >= KeyNeed.NotEnding => "pending deletion",
+            KeyState.PendingReplicaDeletion when need >= KeyNeed.NotEnding => "pending replica deletion",
+            KeyState.PendingImport when need >= KeyNeed.HasMaterial => "pending import",
+            KeyState.Unavailable => "unavailable",
+            _ => null,
+        };
+        if (refusedState is not null)
         {
-            throw KmsErrors.State(key.Arn, "pending import");
-        }
-
-        if (state == KeyState.Unavailable)
-        {
-            throw KmsErrors.State(key.Arn, "unavailable");
+            throw KmsErrors.State(key.Arn, refusedState);
         }
 
         if (need == KeyNeed.Usable && state == KeyState.Disabled)

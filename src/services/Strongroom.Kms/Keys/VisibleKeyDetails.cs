@@ -5,10 +5,7 @@ using Strongroom.Kms.Tags;
 
 namespace Strongroom.Kms.Keys;
 
-/// <summary>
-/// Searches, sorts and shows keys for one caller of ListKeyDetails. It uses only what the caller could also read with AWS's operations, so
-/// neither a filter nor an order reveals more.
-/// </summary>
+/// <summary>Filters, sorts and shows keys for ListKeyDetails, revealing no more than AWS's operations would.</summary>
 internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess access, LastUses uses)
 {
     private static readonly ILookup<string?, string> UsesByUsage = (
@@ -19,11 +16,11 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
 
     public bool OnlyUsable { get; } = call.Input.Flag(nameof(OnlyUsable));
 
-    public bool Matches(KeyDetailsFilter search, KnownKey key)
+    public bool Matches(KeyDetailsFilter filter, KnownKey key)
     {
         var filtersByState = call.Input.ContainsKey("KeyState");
-        var passesStateFilter = !filtersByState || (search.HasState(key.Record) && May("DescribeKey", key));
-        return passesStateFilter && HasText(search, key) && (!OnlyUsable || IsUsable());
+        var passesStateFilter = !filtersByState || (filter.HasState(key.Record) && May("DescribeKey", key));
+        return passesStateFilter && HasText(filter, key) && (!OnlyUsable || IsUsable());
 
         bool IsUsable() => state.StateOf(key.Record) == KeyState.Enabled && UsesOf(key).Any();
     }
@@ -60,7 +57,7 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
                     key.Record.Materials.Max(material => material.Rotated) is { } rotated && May("ListKeyRotations", key) ? Members.Seconds(rotated) : null,
                 ["KeyLastUsage"] = May("GetKeyLastUsage", key) ? ShowLastUse(key) : null,
 
-                // The answers to these operations would reveal the spec too.
+                // The spec needs no DescribeKey here, because the caller would learn it by using the key.
                 ["Operations"] = OnlyUsable ? Members.TextArray(UsesOf(key)) : null,
                 ["KeySpec"] = OnlyUsable ? key.Record.Spec : null,
             }
@@ -69,11 +66,11 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
     private JsonObject ShowLastUse(KnownKey key) =>
         Members.Compact(new JsonObject { ["Timestamp"] = uses.Of(state, key.Record.Name) is { } use ? Members.Seconds(use.Time) : null });
 
-    private bool HasText(KeyDetailsFilter search, KnownKey key) =>
-        search.IsIn(key.Record.Id)
-        || (SeesAliases && state.AliasesOf(key.Record.Name) is { Count: > 0 } aliases && aliases.Any(search.IsIn))
-        || (search.IsIn(key.Record.Description) && May("DescribeKey", key))
-        || (search.IsInTags(key.Record) && May("ListResourceTags", key));
+    private bool HasText(KeyDetailsFilter filter, KnownKey key) =>
+        filter.IsIn(key.Record.Id)
+        || (SeesAliases && state.AliasesOf(key.Record.Name) is { Count: > 0 } aliases && aliases.Any(filter.IsIn))
+        || (filter.IsIn(key.Record.Description) && May("DescribeKey", key))
+        || (filter.IsInTags(key.Record) && May("ListResourceTags", key));
 
     // Returns the operations that the caller may use. Its address is ignored, because its programs may run elsewhere.
     private IEnumerable<string> UsesOf(KnownKey key) =>

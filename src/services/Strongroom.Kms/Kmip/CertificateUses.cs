@@ -8,9 +8,10 @@ internal sealed class CertificateUses(RecordStore records)
     private static readonly TimeSpan WriteInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
-    // By fingerprint. It keeps a store that can't be written from delaying every request.
+    // The time of the last attempt to write, by fingerprint. Otherwise a failing store would delay every request.
     private readonly ConcurrentDictionary<string, DateTimeOffset> _attempts = new();
 
+    /// <summary>Stores the time of this use, at most once an hour for each certificate.</summary>
     public async Task NoteAsync(KmipCall call)
     {
         var fingerprint = call.Request.Peer.Fingerprint;

@@ -25,19 +25,19 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         var key = access.RequireForKmipScope(call, scope, keyName).Record;
         var user = foundUser ?? throw KmsErrors.NotFound($"The account {account} has no user {userName}.");
         RequireCredential(call, user.Arn);
-        var wanted = new KmipClient(account, call.Region, call.Input.Text("ClientName"), user.Id, user.Arn, scope.Name, key.Id, []);
+        var newClient = new KmipClient(account, call.Region, call.Input.Text("ClientName"), user.Id, user.Arn, scope.Name, key.Id, []);
         RequireKeyOf(scope, key.Id);
         var certificate = ReadCertificate(call);
 
         // A repeated call changes nothing, so it needs no approval.
-        if (records.State.Kmip.Client(wanted.Path) is { } existing && IsRepeat(existing))
+        if (records.State.Kmip.Client(newClient.Path) is { } existing && IsRepeat(existing))
         {
             return Show(call, existing);
         }
 
-        var operation = KmipOperationTexts.CreateClient(wanted, call.Input.Blob("Certificate")!);
+        var approvalText = KmipOperationTexts.CreateClient(newClient, call.Input.Blob("Certificate")!);
         Task<KmipClient> CommitAsync() => records.ChangeUnderLockAsync(LockName, Create, cancel);
-        return Show(call, await rights.RunAsync(operation, CommitAsync, cancel));
+        return Show(call, await rights.RunAsync(approvalText, CommitAsync, cancel));
 
         KmipClient Create(ChangeSet set)
         {
@@ -45,11 +45,11 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             set.RequireKey(key, KeyNeed.NotEnding);
             access.RequireForKmipScope(call, scope, keyName);
             RequireKeyOf(scope, key.Id);
-            if (set.KmipClient(wanted.Path) is { } old)
+            if (set.KmipClient(newClient.Path) is { } old)
             {
                 return IsRepeat(old)
                     ? old
-                    : throw new AwsException("AlreadyExistsException", $"The KMIP client {wanted.Name} exists with another user, scope, key or certificate.");
+                    : throw KmsErrors.AlreadyExists($"The KMIP client {newClient.Name} exists with another user, scope, key or certificate.");
             }
 
             if (set.State.Kmip.Clients.Count(other => other.Account == account) >= MaxClientsOfAccount)
@@ -57,17 +57,17 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                 throw KmsErrors.Limit($"An account can have at most {MaxClientsOfAccount} KMIP clients.");
             }
 
-            if (!call.Input.ContainsKey("Scope") && IsOfEarlierUser(wanted, user.Created))
+            if (!call.Input.ContainsKey("Scope") && IsOfEarlierUser(newClient, user.Created))
             {
                 throw KmsErrors.Invalid(
-                    $"The scope {wanted.Scope} has objects that are older than this user. Name the scope to confirm that the user gets them."
+                    $"The scope {newClient.Scope} has objects that are older than this user. Name the scope to confirm that the user gets them."
                 );
             }
 
-            return AddCertificate(set, wanted, certificate);
+            return AddCertificate(set, newClient, certificate);
         }
 
-        bool IsRepeat(KmipClient old) => old == wanted with { Certificates = old.Certificates } && old.Certificate(certificate.Fingerprint) is not null;
+        bool IsRepeat(KmipClient old) => old == newClient with { Certificates = old.Certificates } && old.Certificate(certificate.Fingerprint) is not null;
     }
 
     public async Task<JsonObject> RenewAsync(AwsCall call, CancellationToken cancel)
@@ -81,9 +81,9 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             return Show(call, existing);
         }
 
-        var operation = KmipOperationTexts.RenewClient(existing, call.Input.Blob("Certificate")!);
+        var approvalText = KmipOperationTexts.RenewClient(existing, call.Input.Blob("Certificate")!);
         Task<KmipClient> CommitAsync() => records.ChangeUnderLockAsync(LockName, Renew, cancel);
-        return Show(call, await rights.RunAsync(operation, CommitAsync, cancel));
+        return Show(call, await rights.RunAsync(approvalText, CommitAsync, cancel));
 
         // The client may have changed since the checks above.
         KmipClient Renew(ChangeSet set)
@@ -158,14 +158,15 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         return client ?? throw KmsErrors.NotFound($"There is no KMIP client {call.Input.Text("ClientName")} in {call.Region}.");
     }
 
-    // A certificate acts as the user, so it needs the right to create access keys. Else kms:* could read all objects.
+    // A certificate is a credential of the user, so the caller must be allowed to create that user's access keys.
+    // Otherwise, a caller with only kms:* could read all objects.
     private static void RequireCredential(AwsCall call, string user) => call.Rights.ForOtherResource().Require("iam:CreateAccessKey", user);
 
     private static KmipClient AddCertificate(ChangeSet set, KmipClient client, KmipCertificate certificate)
     {
         if (set.State.Kmip.ClientWith(certificate.Fingerprint) is not null)
         {
-            throw new AwsException("AlreadyExistsException", "Another KMIP client has this certificate.");
+            throw KmsErrors.AlreadyExists("Another KMIP client has this certificate.");
         }
 
         var changed = client with { Certificates = [.. client.Certificates, certificate] };
@@ -192,6 +193,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             ["LastUsedDate"] = certificate.LastUsed is { } used ? Members.Seconds(used) : null,
         };
 
+    // Returns the request's KeyId. With PreferKeyOfScope, returns the scope's key instead if that is another one.
     private string ChooseKey(AwsCall call, KmipScope scope)
     {
         var requested = call.Input.Text("KeyId");

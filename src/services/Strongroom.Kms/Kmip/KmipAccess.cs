@@ -43,27 +43,33 @@ internal static class KmipAccess
                 call.Rights.Require("kmip:Import", client!.Place.ArnOf(identifier));
                 return authorised;
             default:
-                var id = Refusals.Shorten(request.Id);
-                call.Input["uniqueIdentifier"] = id;
-                var found = index.Object(client!.Place, id);
-                if (found is null)
-                {
-                    missing.RequireNot(client.Place, id);
-                }
-
-                authorised = authorised with { Target = Require(authorised, request.Operation, id, found) };
-
-                // Even a wrapped sensitive key needs its own permission, because the client may know the wrapping key.
-                var isWrapped = request.Payload.All(KmipTag.KeyWrappingSpecification) is not [];
-                if (isWrapped && authorised.ReadAttributes()[KmipTag.Sensitive]?.Number == 1)
-                {
-                    var refusesWildcards = authorised.ReadAttributes()[KmipTag.AlwaysSensitive]?.Number == 1;
-                    Action<string, string> require = refusesWildcards ? call.Rights.RequireByName : call.Rights.Require;
-                    require("kmip:GetSensitive", client.Place.ArnOf(id));
-                }
-
-                return authorised;
+                return AuthoriseTarget(authorised, index, missing);
         }
+    }
+
+    // Finds the object that the request names, checks the permissions for it, and returns the call with that target.
+    private static KmipCall AuthoriseTarget(KmipCall authorised, KmipIndex index, MissingObjects missing)
+    {
+        var (call, request, client, _, _) = authorised;
+        var id = Refusals.Shorten(request.Id);
+        call.Input["uniqueIdentifier"] = id;
+        var stored = index.Object(client.Place, id);
+        if (stored is null)
+        {
+            missing.RequireNot(client.Place, id);
+        }
+
+        authorised = authorised with { Target = Require(authorised, request.Operation, id, stored) };
+        // Even a wrapped sensitive key needs its own permission, because the client may know the wrapping key.
+        var isWrapped = request.Payload.All(KmipTag.KeyWrappingSpecification) is not [];
+        if (isWrapped && authorised.ReadAttributes()[KmipTag.Sensitive]?.Number == 1)
+        {
+            var refusesWildcards = authorised.ReadAttributes()[KmipTag.AlwaysSensitive]?.Number == 1;
+            Action<string, string> require = refusesWildcards ? call.Rights.RequireByName : call.Rights.Require;
+            require("kmip:GetSensitive", client.Place.ArnOf(id));
+        }
+
+        return authorised;
     }
 
     /// <param name="scope">Null if the call is about all scopes, or about something that does not exist.</param>
@@ -100,6 +106,7 @@ internal static class KmipAccess
     public static KmipObject? Confirm(KmipCall call, ChangeSet set)
     {
         var client = set.KmipClient(call.Client.Path);
+        // The client's certificates and KMS key may have changed. Any other change makes it another client.
         var isSameClient = client is not null && client with { Certificates = call.Client.Certificates, Key = call.Client.Key } == call.Client;
         if (!isSameClient || client!.Certificate(call.Request.Peer.Fingerprint) is null)
         {

@@ -29,7 +29,7 @@ internal sealed class KmipFips(ClusterFips cluster)
             return Task.CompletedTask;
         }
 
-        // SP 800-38D, 8.2.2
+        // The request brings its own IV, which FIPS mode forbids for GCM (SP 800-38D, 8.2.2).
         var parameters = request.Payload.Find(KmipTag.CryptographicParameters, ItemType.Structure) ?? attributes[KmipTag.CryptographicParameters];
         return parameters?.Choice<BlockMode>(KmipTag.BlockCipherMode) == BlockMode.Gcm
             ? RefuseAsync("In FIPS mode, the server generates the IV of GCM. Leave out IvCounterNonce.", cancel)

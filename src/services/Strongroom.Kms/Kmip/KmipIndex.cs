@@ -47,9 +47,9 @@ internal sealed class KmipIndex
     /// <summary>Returns the object that the clients of a scope know by an identifier.</summary>
     public KmipObject? Object(KmipScope scope, string identifier)
     {
-        var found = Object(identifier);
-        var isDirectMatch = found is not null && found.Scope == scope && !KmipScope.IsSubstitute(identifier);
-        return isDirectMatch ? found : Object(scope.SubstituteFor(identifier));
+        var withSameId = Object(identifier);
+        var isDirectMatch = withSameId is not null && withSameId.Scope == scope && !KmipScope.IsSubstitute(identifier);
+        return isDirectMatch ? withSameId : Object(scope.SubstituteFor(identifier));
     }
 
     /// <summary>Counts the objects of a scope under each KMS key. Entries with 0 are left out.</summary>
@@ -90,7 +90,7 @@ internal sealed class KmipIndex
         Named(stored.Scope, name).Where(other => other.Deletion is null && other.Id != stored.Id && !stored.IsOtherHalfOf(other));
 
     /// <summary>Returns those names of an object to be restored that other objects have taken meanwhile.</summary>
-    /// <param name="mayLose">If false, such a name is refused, because clients would get another key for it.</param>
+    /// <param name="mayLose">If false, a taken name throws, because clients would get another key for it.</param>
     public string[] TakenNames(KmipObject old, bool mayLose)
     {
         var taken = Array.FindAll(old.Names, name => RivalsOf(old, name).Any());
@@ -100,8 +100,7 @@ internal sealed class KmipIndex
         }
 
         var printable = string.Concat(taken[0].Where(letter => !char.IsControl(letter)));
-        throw new AwsException(
-            "AlreadyExistsException",
+        throw KmsErrors.AlreadyExists(
             $"Nothing was restored: {old.Id} had the name {printable}, which {RivalsOf(old, taken[0]).First().Id} has now. "
                 + "Give that object another name with `strongroom kmip object rename`, or restore with --without-taken-names."
         );
@@ -202,6 +201,7 @@ internal sealed class KmipIndex
         _texts.Remove(old);
         foreach (var name in old.Names)
         {
+            // Removes the name's entry, and puts it back without this object if others have the name too.
             if (_named.Remove((old.Scope, name), out var ids) && ids.Length > 1)
             {
                 _named[(old.Scope, name)] = Array.FindAll(ids, id => id != old.Id);

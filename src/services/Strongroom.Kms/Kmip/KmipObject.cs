@@ -57,6 +57,7 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
         return this with { Attributes = attributes.Write(), Names = attributes.Names };
     }
 
+    /// <summary>Returns the object with these attributes. A new DestroyDate begins its waiting period.</summary>
     public KmipObject With(AttributeSet attributes, DateTimeOffset now)
     {
         var needsNewerFormat =

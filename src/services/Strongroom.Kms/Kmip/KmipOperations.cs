@@ -58,15 +58,15 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
         var filter = new LocateFilter(call.Payload);
         var scope = call.Client.Place;
         call.Call.Input["filter"] = filter.Summary;
-        var named = FindNamed(scope, filter);
-        var ids = (named ?? index.Candidates(scope, filter.Texts))
+        var directMatches = FindNamed(scope, filter);
+        var ids = (directMatches ?? index.Candidates(scope, filter.Texts))
             .Where(stored => call.Request.Batch.CountSearched(cancel) && filter.Matches(stored.Attributes, stored.Deletion is not null, call.Now))
             .Skip(call.Payload.Count(KmipTag.OffsetItems) ?? 0)
             .Take(call.Payload.Count(KmipTag.MaximumItems) ?? int.MaxValue)
             .Take((call.Request.Room / MinSizeOfId) + 1) // One more than fits, so that Respond refuses.
             .Select(stored => Ttlv.Of(KmipTag.UniqueIdentifier, stored.Identifier))
             .ToArray();
-        if (named is null || ids is [])
+        if (directMatches is null || ids is [])
         {
             missing.RequireNone(scope); // An object that is set aside as damaged might match.
         }
@@ -99,7 +99,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
         }
 
         var response = Respond(call, [attributes[KmipTag.ObjectType], call.Id, content]);
-        if (attributes[KmipTag.Fresh]?.Number == 1)
+        if (attributes[KmipTag.Fresh]?.Number == 1) // No client has fetched the object before.
         {
             try
             {

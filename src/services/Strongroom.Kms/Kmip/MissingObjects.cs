@@ -40,6 +40,7 @@ internal sealed class MissingObjects(KmsState state, SetAsideRecords setAside, S
     public void RequireNot(KmipScope scope, string identifier) =>
         RefuseIfMissing(IdsIn(scope).FirstOrDefault(id => id == identifier || id == scope.SubstituteFor(identifier)));
 
+    // An object whose scope is unknown is included for every scope.
     private IEnumerable<string> IdsIn(KmipScope scope) => Ids.Where(id => (scopes.ScopeOf(id) ?? scope) == scope);
 
     private static string Describe(string id) =>

@@ -18,7 +18,7 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
     {
         var id = NewId();
         var type = call.Payload.Require(KmipTag.ObjectType).Choice<ObjectType>();
-        var attributes = Merge(new(), type, await ReadAsync(call, [TemplateAttribute, Attributes], cancel));
+        var attributes = Merge(new AttributeSet(), type, await ReadAsync(call, TemplateAttribute, Attributes, cancel));
         var isGenerated = call.Request.Operation == Operation.Create;
         var content = isGenerated ? await GenerateAsync(call, id, attributes, cancel) : ObjectContent.Read(ObjectContent.In(call.Payload, type), attributes);
         attributes.Begin(id, isGenerated, call.Now);
@@ -64,19 +64,21 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
     {
         var privateId = NewId();
         var publicId = NewId();
-        var common = await ReadAsync(call, [CommonTemplateAttribute, CommonAttributes], cancel);
-        var ofPrivate = Merge(new(), ObjectType.PrivateKey, [.. common, .. await ReadAsync(call, [PrivateKeyTemplateAttribute, PrivateKeyAttributes], cancel)]);
-        var ofPublic = Merge(new(), ObjectType.PublicKey, [.. common, .. await ReadAsync(call, [PublicKeyTemplateAttribute, PublicKeyAttributes], cancel)]);
-        var spec = AsymmetricKeys.SpecOf(ofPrivate);
-        if (spec != AsymmetricKeys.SpecOf(ofPublic))
+        var sharedLists = await ReadAsync(call, CommonTemplateAttribute, CommonAttributes, cancel);
+        var privateLists = await ReadAsync(call, PrivateKeyTemplateAttribute, PrivateKeyAttributes, cancel);
+        var privateAttributes = Merge(new AttributeSet(), ObjectType.PrivateKey, [.. sharedLists, .. privateLists]);
+        var publicLists = await ReadAsync(call, PublicKeyTemplateAttribute, PublicKeyAttributes, cancel);
+        var publicAttributes = Merge(new AttributeSet(), ObjectType.PublicKey, [.. sharedLists, .. publicLists]);
+        var spec = AsymmetricKeys.SpecOf(privateAttributes);
+        if (spec != AsymmetricKeys.SpecOf(publicAttributes))
         {
             throw Refusals.Invalid("Both keys of a pair must have the same algorithm and length.");
         }
 
-        ofPrivate.LinkTo(LinkType.PublicKey, publicId);
-        ofPublic.LinkTo(LinkType.PrivateKey, privateId);
+        privateAttributes.LinkTo(LinkType.PublicKey, publicId);
+        publicAttributes.LinkTo(LinkType.PrivateKey, privateId);
         var pair = await encryption.GeneratePairAsync(call, privateId, spec, cancel);
-        KmipObject[] created = [await SealAsync(privateId, ofPrivate, pair.Private), await SealAsync(publicId, ofPublic, pair.Public)];
+        KmipObject[] created = [await SealAsync(privateId, privateAttributes, pair.Private), await SealAsync(publicId, publicAttributes, pair.Public)];
         await writes.WriteAsync(call, _ => created, cancel);
         return [Ttlv.Of(PrivateKeyUniqueIdentifier, privateId), Ttlv.Of(PublicKeyUniqueIdentifier, publicId)];
 
@@ -90,7 +92,7 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
     public async Task<Ttlv?[]> ReKeyAsync(KmipCall call, CancellationToken cancel)
     {
         var id = NewId();
-        var given = await ReadAsync(call, [TemplateAttribute, Attributes], cancel);
+        var given = await ReadAsync(call, TemplateAttribute, Attributes, cancel);
         var planned = Inherit(call.ReadAttributes());
         var created = await encryption.SealAsync(call, id, await GenerateAsync(call, id, planned, cancel), cancel);
         await writes.WriteAsync(call, old => Rotate(old!), cancel);
@@ -103,20 +105,20 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
             attributes.Set(planned[Digest]!);
             attributes.LinkTo(LinkType.Replaced, old.Identifier);
             attributes.Begin(id, isGenerated: true, call.Now);
-            return [created.With(attributes, call.Now), ObjectWrites.Change(old, Replace, call.Now)];
+            return [created.With(attributes, call.Now), ObjectWrites.Change(old, MarkReplaced, call.Now)];
         }
 
         AttributeSet Inherit(AttributeSet old)
         {
-            if (old.Values(Link).FirstOrDefault(link => link.Find(KmipTag.LinkType)?.Number == (int)LinkType.Replacement) is { } earlier)
+            if (old.Values(Link).FirstOrDefault(link => link.Find(KmipTag.LinkType)?.Number == (int)LinkType.Replacement) is { } replacement)
             {
-                throw Refusals.Of(Reason.IllegalOperation, $"The key was already replaced by {earlier.Find(LinkedObjectIdentifier)?.Text}.");
+                throw Refusals.Of(Reason.IllegalOperation, $"The key was already replaced by {replacement.Find(LinkedObjectIdentifier)?.Text}.");
             }
 
             return Merge(old.Inherit(call.Payload.Find(Offset, ItemType.Interval)?.Number, call.Now), old.Type, given);
         }
 
-        void Replace(AttributeSet old)
+        void MarkReplaced(AttributeSet old)
         {
             old.Remove(Name);
             old.LinkTo(LinkType.Replacement, id);
@@ -147,11 +149,11 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
     }
 
     // Returns the attributes of each named template, and then the request's own. Later lists take precedence.
-    // fields[0] is the structure of KMIP 1.x, in which a Name selects a template. fields[1] is that of KMIP 2.x.
-    private async Task<List<KmipAttribute[]>> ReadAsync(KmipCall call, KmipTag[] fields, CancellationToken cancel)
+    // Only KMIP 1.x has templates: there, a Name selects one.
+    private async Task<List<KmipAttribute[]>> ReadAsync(KmipCall call, KmipTag version1Tag, KmipTag version2Tag, CancellationToken cancel)
     {
         List<KmipAttribute[]> lists = [];
-        var ofVersion1 = call.Payload.Find(fields[0], ItemType.Structure)?.Only(Name, KmipTag.Attribute);
+        var ofVersion1 = call.Payload.Find(version1Tag, ItemType.Structure)?.Only(Name, KmipTag.Attribute);
         foreach (var named in ofVersion1?.All(Name) ?? [])
         {
             if (lists.Count >= MaxTemplates)
@@ -160,16 +162,16 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
             }
 
             var name = named.Require(NameValue, ItemType.TextString).Text;
-            var found = Array.Find(index.Named(call.Client.Place, name), stored =>
+            var match = Array.Find(index.Named(call.Client.Place, name), stored =>
                 stored.Deletion is null && AttributeSet.Read(stored.Attributes).Type == ObjectType.Template
             );
-            var allowed = KmipAccess.Require(call, Operation.Get, found?.Identifier ?? Refusals.Shorten(name), found);
+            var allowed = KmipAccess.Require(call, Operation.Get, match?.Identifier ?? Refusals.Shorten(name), match);
             var template = await encryption.OpenAsync(call, allowed, cancel);
             lists.Add([.. template.Items.Select(KmipAttribute.Read).Where(attribute => attribute.Value.Tag != Name)]);
         }
 
         var attributesOfVersion1 = ofVersion1?.All(KmipTag.Attribute) ?? [];
-        var attributesOfVersion2 = call.Payload.Find(fields[1], ItemType.Structure)?.Items ?? [];
+        var attributesOfVersion2 = call.Payload.Find(version2Tag, ItemType.Structure)?.Items ?? [];
         lists.Add(ReadAll([.. attributesOfVersion1, .. attributesOfVersion2]));
         return lists;
     }

@@ -21,7 +21,8 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     public async Task<ReadOnlyMemory<byte>> GenerateAsync(KmipCall call, string id, int length, CancellationToken cancel)
     {
         var (key, context) = RequireKey(call.Call, call.Client.Place, "GenerateDataKey", call.Client.Key, id);
-        return call.Request.Batch.Own((await symmetric.DrawAsync(key, context, length, reveal: true, cancel)).Plaintext);
+        var (_, plaintext) = await symmetric.DrawAsync(key, context, length, reveal: true, cancel);
+        return call.Request.Batch.Own(plaintext); // The batch wipes it.
     }
 
     /// <returns>PKCS#8 and SubjectPublicKeyInfo.</returns>
@@ -36,7 +37,8 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         if (key.Key.Store is not null)
         {
             // Only the KMS's own HSMs generate pairs, and only under one of their keys. This key is used once and never stored.
-            key = new(key.Call, key.Key with { Id = id }, await fleet.MakeAsync(key.Call.RequestId, id, KeyKinds.Symmetric, KeyKinds.EncryptDecrypt, cancel));
+            var temporary = await fleet.MakeAsync(key.Call.RequestId, id, KeyKinds.Symmetric, KeyKinds.EncryptDecrypt, cancel);
+            key = new KeyFleet.Sealed(key.Call, key.Key with { Id = id }, temporary);
         }
 
         var pair = await fleet.DrawPairAsync(key, context, spec, reveal: true, cancel);
@@ -86,7 +88,8 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     {
         using var secrets = new KmipBatch();
         var content = Ttlv.Of(KmipTag.OpaqueObject, Ttlv.Of(KmipTag.UniqueIdentifier, id));
-        var encrypted = await SealAsync(call, new(scope, id, default, key, [], []), content, secrets, cancel);
+        var sample = new KmipObject(scope, id, Created: default, key, DataKey: [], Content: []);
+        var encrypted = await SealAsync(call, sample, content, secrets, cancel);
         await OpenAsync(call, encrypted, secrets, cancel);
     }
 
@@ -109,8 +112,9 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     private async Task<Ttlv> OpenAsync(AwsCall call, KmipObject stored, KmipBatch secrets, CancellationToken cancel)
     {
         var (key, context) = RequireKey(call, stored.Scope, "Decrypt", stored.Key, stored.Id);
-        var needed = CiphertextName.Read(stored.DataKey)?.Material;
-        var material = Array.Find(key.Key.Materials, other => other.Id == needed) ?? throw KmsErrors.Internal($"{key.Key.Arn} lacks the key material {needed}");
+        var materialId = CiphertextName.Read(stored.DataKey)?.Material;
+        var material = Array.Find(key.Key.Materials, other => other.Id == materialId)
+            ?? throw KmsErrors.Internal($"{key.Key.Arn} lacks the key material {materialId}");
         var dataKey = secrets.Own(await symmetric.DecryptAsync(key with { Material = material }, context, stored.DataKey, cancel));
         var content = secrets.NewSecret(stored.Content.Length - Aead.TagSize);
         return Aead.TryOpen(dataKey.Span, Nonce, context, stored.Content, content)
@@ -121,9 +125,9 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     private (KeyFleet.Sealed Key, byte[] Context) RequireKey(AwsCall call, KmipScope scope, string operation, string keyId, string id)
     {
         var context = ContextOf(scope, id);
-        var use = call with { Operation = operation, Rights = call.Rights.ForOtherResource() };
-        var key = access.RequireForKmip(use, keyId, context);
-        uses.Add(use, key);
-        return (UseRequest.Current(use, key), context.Canonical);
+        var kmsCall = call with { Operation = operation, Rights = call.Rights.ForOtherResource() };
+        var key = access.RequireForKmip(kmsCall, keyId, context);
+        uses.Add(kmsCall, key);
+        return (UseRequest.Current(kmsCall, key), context.Canonical);
     }
 }

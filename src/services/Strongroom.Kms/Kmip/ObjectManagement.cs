@@ -19,17 +19,17 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         }
 
         RequireNoDestroyedOwner(client.Place, name);
-        Ttlv[] kind =
+        Ttlv[] aes256 =
         [
             Ttlv.Of(KmipTag.ObjectType, ObjectType.SymmetricKey),
             Ttlv.Of(KmipTag.CryptographicAlgorithm, Algorithm.Aes),
             Ttlv.Of(KmipTag.CryptographicLength, 256),
         ];
         var usage = Ttlv.Of(KmipTag.CryptographicUsageMask, Usage.Encrypt | Usage.Decrypt | Usage.WrapKey | Usage.UnwrapKey);
-        var attributes = Ttlv.Of(KmipTag.Attributes, [.. kind, usage, Ttlv.Of(KmipTag.ActivationDate, now), NameOf(name)]);
+        var attributes = Ttlv.Of(KmipTag.Attributes, [.. aes256, usage, Ttlv.Of(KmipTag.ActivationDate, now), NameOf(name)]);
         using var batch = new KmipBatch();
         using var peer = new KmipPeer(client.Certificates[^1].Fingerprint, Address: "");
-        var request = new KmipRequest(Operation.Create, Versions.All[0], Ttlv.Of(KmipTag.RequestPayload, kind[0], attributes), peer, batch, int.MaxValue);
+        var request = new KmipRequest(Operation.Create, Versions.All[0], Ttlv.Of(KmipTag.RequestPayload, aes256[0], attributes), peer, batch, int.MaxValue);
         try
         {
             await operations.RunAsync(new KmipCall(call, request, client, Target: null, now), cancel);
@@ -43,12 +43,12 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         }
 
         var key = Array.Find(index.Named(client.Place, name), stored => stored.Deletion is null);
-        return key is not null && IsWanted(AttributeSet.Read(key.Attributes))
+        return key is not null && IsActiveAes256(AttributeSet.Read(key.Attributes))
             ? Show(key)
-            : throw new AwsException("AlreadyExistsException", $"The scope {client.Scope} has an object with this name that is not an active AES-256 key.");
+            : throw KmsErrors.AlreadyExists($"The scope {client.Scope} has an object with this name that is not an active AES-256 key.");
 
-        bool IsWanted(AttributeSet found) =>
-            found.StateAt(time.GetUtcNow()) == ObjectState.Active && Array.TrueForAll(kind, value => found[value.Tag]?.IsSameAs(value) == true);
+        bool IsActiveAes256(AttributeSet found) =>
+            found.StateAt(time.GetUtcNow()) == ObjectState.Active && Array.TrueForAll(aes256, value => found[value.Tag]?.IsSameAs(value) == true);
     }
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
@@ -106,7 +106,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             }
             else if (old.Deletion is null && index.ClientsOf(old.Scope).FirstOrDefault() is { } user)
             {
-                throw new AwsException("KMSInvalidStateException", $"The KMIP client {user.Name} may need the object. If no data needs it, add --force.");
+                throw KmsErrors.InvalidState($"The KMIP client {user.Name} may need the object. If no data needs it, add --force.");
             }
 
             attributes.SetDefault(Ttlv.Of(KmipTag.DestroyDate, time.GetUtcNow()));
@@ -116,26 +116,26 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
     public async Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel)
     {
         var allowsGet = call.Input.Flag("AllowGet");
-        string? operation = null;
+        string? approvalText = null;
         if (allowsGet)
         {
-            var named = Find(call, index.Object);
-            KmipAccess.RequireOperator(call, named.Scope, "UnlockKmipObject");
-            operation = KmipOperationTexts.AllowGet(named.Arn, call.Input.Flag("Activate"), call.Input.Flag("KeepNames"));
+            var target = Find(call, index.Object);
+            KmipAccess.RequireOperator(call, target.Scope, "UnlockKmipObject");
+            approvalText = KmipOperationTexts.AllowGet(target.Arn, call.Input.Flag("Activate"), call.Input.Flag("KeepNames"));
         }
 
         // Restore sets these two.
-        string[] lost = [];
+        string[] lostNames = [];
         var wasCompromised = false;
-        var restored = Show(await rights.RunAsync(operation, () => ChangeAsync(call, Restore, cancel), cancel));
-        restored["LostNames"] = Members.TextArray(lost);
+        var restored = Show(await rights.RunAsync(approvalText, () => ChangeAsync(call, Restore, cancel), cancel));
+        restored["LostNames"] = Members.TextArray(lostNames);
         restored["WasCompromised"] = wasCompromised;
         return restored;
 
         void Restore(KmipObject old, AttributeSet attributes)
         {
-            lost = old.Deletion is null ? [] : index.TakenNames(old, mayLose: !call.Input.Flag("KeepNames"));
-            attributes.RemoveNames(lost);
+            lostNames = old.Deletion is null ? [] : index.TakenNames(old, mayLose: !call.Input.Flag("KeepNames"));
+            attributes.RemoveNames(lostNames);
             attributes.Remove(KmipTag.DestroyDate);
             wasCompromised = attributes.StateAt(time.GetUtcNow()) == ObjectState.Compromised;
             if (allowsGet)
@@ -153,12 +153,12 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
 
     private static Ttlv NameOf(string name) => Ttlv.Of(KmipTag.Name, Ttlv.Of(KmipTag.NameValue, name), Ttlv.Of(KmipTag.NameType, ItemType.Enumeration, 1));
 
+    // Refuses a name that only destroyed objects have, because data may still need one of them.
     private void RequireNoDestroyedOwner(KmipScope scope, string name)
     {
         if (index.Named(scope, name) is [var newest, ..] namesakes && Array.TrueForAll(namesakes, stored => stored.Deletion is not null))
         {
-            throw new AwsException(
-                "AlreadyExistsException",
+            throw KmsErrors.AlreadyExists(
                 $"The destroyed object {newest.Id} had this name, and data may still need it. Restore it, or choose another name. To free the name, rename that object."
             );
         }
@@ -191,18 +191,19 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         bool HasIdentifier(KmipScope scope) => scope == KmipScope.Of(call, scope.Name) && index.Object(scope, id) is not null;
     }
 
+    // Changes the attributes of the request's object, and turns KMIP's refusals into errors of the KMS API.
     private async Task<KmipObject> ChangeAsync(AwsCall call, Action<KmipObject, AttributeSet> change, CancellationToken cancel)
     {
-        var named = Find(call, index.Object);
-        call.IsAbout(named.Arn);
+        var target = Find(call, index.Object);
+        call.IsAbout(target.Arn);
         KmipObject Change(KmipObject old) => ObjectWrites.Change(old, attributes => change(old, attributes), time.GetUtcNow());
         try
         {
-            return (await writes.WriteAsync(named.Scope, set => [Change(Find(call, set.KmipObject))], cancel))[0];
+            return (await writes.WriteAsync(target.Scope, set => [Change(Find(call, set.KmipObject))], cancel))[0];
         }
         catch (AwsException refusal) when (Enum.TryParse<Reason>(refusal.Code, out var reason))
         {
-            throw reason == Reason.NonUniqueNameAttribute ? new AwsException("AlreadyExistsException", refusal.Message) : KmsErrors.Invalid(refusal.Message);
+            throw reason == Reason.NonUniqueNameAttribute ? KmsErrors.AlreadyExists(refusal.Message) : KmsErrors.Invalid(refusal.Message);
         }
     }
 

@@ -32,8 +32,10 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
     /// <param name="missing">Returns the objects that are set aside. They stay in the file.</param>
     public async Task RunAsync(Func<IEnumerable<string>> missing, ILogger log, CancellationToken stop)
     {
-        await Background.RepeatAsync(Round, TimeProvider.System, _ => _roundsToSkip-- > 0 ? Task.CompletedTask : UpdateAsync(), stop);
+        await Background.RepeatAsync(Round, TimeProvider.System, _ => SkipOrUpdateAsync(), stop);
         await UpdateAsync();
+
+        Task SkipOrUpdateAsync() => _roundsToSkip-- > 0 ? Task.CompletedTask : UpdateAsync();
 
         Task UpdateAsync() => index.Additions == _writtenAdditions ? Task.CompletedTask : Task.Run(() => TryWrite(missing, log), CancellationToken.None);
     }
@@ -61,7 +63,7 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            if (!_hasFailed)
+            if (!_hasFailed) // Logs only the first of consecutive failures.
             {
                 log.WorkFailed(_path, failed.Message);
             }
@@ -81,7 +83,7 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
 
             var lines = text.Split('\n').Select(line => line.Split('\t'));
             var fields = lines.FirstOrDefault(line => line.Skip(3).Contains(id));
-            return fields is [var account, var region, var scope, ..] ? new(account, region, scope) : null;
+            return fields is [var account, var region, var scope, ..] ? new KmipScope(account, region, scope) : null;
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {

@@ -107,7 +107,8 @@ internal sealed class ScopeManagement(
     private string MarkerOf(string position, KmipScope scope, KeyRecord key) =>
         $"{position} {Convert.ToHexStringLower(records.ProofOfStart($"move {scope.Arn} to {key.Id} after {position}"), 0, 16)}";
 
-    // Returns a marker's position. Null if it is forged or its object lacks the new key: then the move begins again.
+    // Returns a marker's position. Returns null, which restarts the move, if the marker is missing or forged,
+    // or if the object at that position is not under the new key.
     private string? ReadMarker(string? marker, KmipScope scope, KeyRecord key)
     {
         if (marker?.Split(' ') is not [var position, _])
@@ -128,7 +129,7 @@ internal sealed class ScopeManagement(
 
         if (missing.CauseIn(scope) is { } cause)
         {
-            throw new AwsException("KMSInvalidStateException", $"An object might stay under the old key: {cause}.");
+            throw KmsErrors.InvalidState($"An object might stay under the old key: {cause}.");
         }
 
         return access.RequireForKmipScope(call, scope, call.Input.Text("KeyId")).Record;
@@ -154,7 +155,7 @@ internal sealed class ScopeManagement(
                 }
 
                 var newDenials = Forecast(id, key.Id)?.Except(denials).ToArray();
-                if (newDenials is null or [_, ..])
+                if (newDenials is not []) // The new key denies the operation always (null), or in more cases.
                 {
                     var cause = newDenials is null
                         ? $"a policy denies it kms:{operation} with {key.Arn}. Change that policy, or revoke the client"

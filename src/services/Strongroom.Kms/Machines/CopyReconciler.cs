@@ -43,14 +43,14 @@ internal sealed class CopyReconciler(
         }
 
         var isImported = stored.Records.Find(Receipt.Imports, records.Machine) is not null;
-        var isAhead = local.Revision > (stored.Head?.Revision ?? 0) && IsSameDeployment(stored.Records, local.Committed);
+        var isCopyNewer = local.Revision > (stored.Head?.Revision ?? 0) && IsSameDeployment(stored.Records, local.Committed);
         switch (stored.Head?.Stage)
         {
-            case null or DeploymentStage.WentBack or DeploymentStage.Recovered when isAhead:
-            case DeploymentStage.Complete when isAhead && isImported && !store.IsShared:
+            case null or DeploymentStage.WentBack or DeploymentStage.Recovered when isCopyNewer:
+            case DeploymentStage.Complete when isCopyNewer && isImported && !store.IsShared:
                 // The store is older than this machine's copy, so it gets the copy's records.
-                var ofCopy = machine?.KeepSecrets(local.Committed, stored.Records) ?? local.Committed;
-                var newer = stored.Records.WritesTo(VaultSecret.AssumeRead(ofCopy));
+                var copyRecords = machine?.KeepSecrets(local.Committed, stored.Records) ?? local.Committed;
+                var newer = stored.Records.WritesTo(VaultSecret.AssumeRead(copyRecords));
                 if (await _writer.WriteAsync(stored, newer, DeploymentStage.WentBack, local.Revision, cancel))
                 {
                     log.BroughtForward(newer.Length);
@@ -60,7 +60,7 @@ internal sealed class CopyReconciler(
             case null or DeploymentStage.Importing or DeploymentStage.WentBack:
                 // The store has no complete head yet. Write one, with the identities of release 0.1 if there are any.
                 var shared = stored.Identities is null ? [] : stored.Records.WritesTo(EarlierServers.RecordsOf(stored.Identities));
-                await _writer.WriteAsync(stored, shared, stored.Head?.Stage ?? DeploymentStage.Importing, 0, cancel);
+                await _writer.WriteAsync(stored, shared, stored.Head?.Stage ?? DeploymentStage.Importing, copied: 0, cancel);
                 return null;
         }
 
@@ -80,7 +80,7 @@ internal sealed class CopyReconciler(
 
         // Earlier servers don't note that they have served a secret.
         // Skip this in the stage Recovered. A commit would end it, and then no newer copy could replace the records.
-        var mayMissReads = servers.AnyIsBefore(new(0, 11, 0)) && stored.Head?.Stage == DeploymentStage.Complete;
+        var mayMissReads = servers.AnyIsBefore(new Version(0, 11, 0)) && stored.Head?.Stage == DeploymentStage.Complete;
         var withReads = mayMissReads ? VaultSecret.AssumeRead(stored.Records) : stored.Records;
         if (withReads != stored.Records)
         {
@@ -111,7 +111,7 @@ internal sealed class CopyReconciler(
         return copied.Queue is [] && IsEqual(copied, stored) ? copied : null;
     }
 
-    // The machine may have had another KMS. True if both have an import in common, or if the first has none yet.
+    // Whether both sets have an import in common, or the first has none yet. If not, the machine has had another KMS.
     private static bool IsSameDeployment(RecordSet first, RecordSet second) =>
         !first.All(Receipt.Imports).Any() || first.All(Receipt.Imports).Any(receipt => second.Find(Receipt.Imports, receipt.Id) == receipt);
 
@@ -139,31 +139,33 @@ internal sealed class CopyReconciler(
 
     private async Task ImportAsync(StoredDeployment stored, LocalRecords local, CancellationToken cancel)
     {
-        var id = records.Machine;
+        var machineId = records.Machine;
         var now = time.GetUtcNow();
-        var joined = RecordImport.Join(stored.Records, local, id, machine?.IsUnused(local.WithQueue()) == true, now);
+        var joined = RecordImport.Join(stored.Records, local, machineId, machine?.IsUnused(local.WithQueue()) == true, now);
         var writes = stored.Records.WritesTo(joined.Without(Receipt.AwaitedImports, awaited => awaited.Id == machine?.Server));
         await rights.RequireForImportAsync(stored.Records, writes, cancel);
-        if (await _writer.WriteAsync(stored, [.. writes, Receipt.Write(Receipt.Imports, id, now)], DeploymentStage.Complete, 0, cancel))
+        var receipt = Receipt.Write(Receipt.Imports, machineId, now);
+        if (await _writer.WriteAsync(stored, [.. writes, receipt], DeploymentStage.Complete, copied: 0, cancel))
         {
-            log.Imported(id, writes.Length);
+            log.Imported(machineId, writes.Length);
         }
     }
 
     // Commits a queued change, or only its receipt if it is refused. False if another commit came first.
     private async Task<bool> ApplyAsync(StoredDeployment stored, QueuedChange change, CancellationToken cancel)
     {
-        var fits = change.Fits(stored.Records) && !await rights.LacksApprovalAsync(stored.Records, change, cancel);
+        var isAccepted = change.Fits(stored.Records) && !await rights.LacksApprovalAsync(stored.Records, change, cancel);
         var paths = string.Join(", ", change.Writes.Select(write => write.Path));
         var receipt = Receipt.Write(Receipt.QueuedChanges, change.Id, time.GetUtcNow());
-        var operation = fits ? RightsGain.Describe(stored.Records, change.Writes) : null;
-        RecordWrite[] writes = fits ? [.. change.Writes, receipt] : [receipt];
-        if (!await rights.WriteLoggedAsync(operation, () => _writer.WriteAsync(stored, writes, DeploymentStage.Complete, 0, cancel)))
+        var operation = isAccepted ? RightsGain.Describe(stored.Records, change.Writes) : null;
+        RecordWrite[] writes = isAccepted ? [.. change.Writes, receipt] : [receipt];
+        Task<bool> WriteAsync() => _writer.WriteAsync(stored, writes, DeploymentStage.Complete, copied: 0, cancel);
+        if (!await rights.WriteLoggedAsync(operation, WriteAsync))
         {
             return false;
         }
 
-        if (fits)
+        if (isAccepted)
         {
             log.QueuedChangeApplied(paths);
         }

@@ -33,18 +33,18 @@ internal sealed class DeploymentWriter(RecordStore store)
 
     /// <summary>Commits writes in their order, and completes the head. Writes that exceed a transaction take several commits.</summary>
     /// <param name="basis">The records from which the writes were computed.</param>
-    /// <param name="meanwhile">The stage until the last commit.</param>
+    /// <param name="interimStage">The stage until the last commit.</param>
     /// <param name="copied">If the store went back: the revision of the copy that the writes come from.</param>
     /// <returns>False if another commit came first.</returns>
-    /// <exception cref="AwsException">The store can't be written. With the code of an unavailable key, nothing was written.</exception>
-    public async Task<bool> WriteAsync(StoredDeployment basis, RecordWrite[] writes, DeploymentStage meanwhile, long copied, CancellationToken cancel)
+    /// <exception cref="AwsException">The write failed. KeyUnavailableException means nothing was written.</exception>
+    public async Task<bool> WriteAsync(StoredDeployment basis, RecordWrite[] writes, DeploymentStage interimStage, long copied, CancellationToken cancel)
     {
         var expected = basis.Head;
         var portions = Portions(writes);
         foreach (var portion in portions)
         {
-            var getsLastHead = portion == portions[^1] || HasOnlyNotes(expected, writes, meanwhile);
-            var head = getsLastHead ? LastHead(expected, writes, meanwhile, copied) : DeploymentHead.New(expected?.Revision ?? 0, meanwhile);
+            var getsLastHead = portion == portions[^1] || HasOnlyNotes(expected, writes, interimStage);
+            var head = getsLastHead ? LastHead(expected, writes, interimStage, copied) : DeploymentHead.New(expected?.Revision ?? 0, interimStage);
             try
             {
                 if (!await store.ChangeAsync(set => Put(set, basis, expected, head, portion), cancel))
@@ -63,23 +63,24 @@ internal sealed class DeploymentWriter(RecordStore store)
         return true;
     }
 
-    private static DeploymentHead LastHead(DeploymentHead? before, RecordWrite[] writes, DeploymentStage meanwhile, long copied)
+    // Returns the head that completes a change. A store that went back adopts the revision of the newer copy.
+    private static DeploymentHead LastHead(DeploymentHead? before, RecordWrite[] writes, DeploymentStage interimStage, long copyRevision)
     {
         var revision = before?.Revision ?? 0;
-        if (meanwhile == DeploymentStage.WentBack)
+        if (interimStage == DeploymentStage.WentBack)
         {
-            return DeploymentHead.New(Math.Max(revision, copied), DeploymentStage.Recovered);
+            return DeploymentHead.New(Math.Max(revision, copyRevision), DeploymentStage.Recovered);
         }
 
-        return HasOnlyNotes(before, writes, meanwhile)
+        return HasOnlyNotes(before, writes, interimStage)
             ? DeploymentHead.New(revision, before!.Stage)
             : DeploymentHead.New(revision + 1, DeploymentStage.Complete);
     }
 
     // Whether the writes are only the servers' own notes, such as last uses. These don't raise the revision.
     // Otherwise restored records could look as new as a machine's copy.
-    private static bool HasOnlyNotes(DeploymentHead? before, RecordWrite[] writes, DeploymentStage meanwhile) =>
-        meanwhile != DeploymentStage.WentBack
+    private static bool HasOnlyNotes(DeploymentHead? before, RecordWrite[] writes, DeploymentStage interimStage) =>
+        interimStage != DeploymentStage.WentBack
         && before is { Stage: DeploymentStage.Complete or DeploymentStage.Recovered }
         && writes is not []
         && writes.All(write => ObservedRecords.Contains(write.Path));

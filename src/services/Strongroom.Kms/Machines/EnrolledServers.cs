@@ -28,6 +28,7 @@ internal sealed class EnrolledServers(RecordStore store, DeploymentRecords recor
 
     public void RequireReadable(RecordSet before, RecordWrite[] writes) => ServerVersion.RequireReadable(before, writes, Others);
 
+    /// <summary>Reads the list of enrolled servers again, and decides whether this server shares the records.</summary>
     public async Task LookAsync(CancellationToken cancel)
     {
         if (machine is null || !store.IsShared)

@@ -51,9 +51,9 @@ internal sealed class RecordSync(
     public async Task StartAsync(CancellationToken cancel)
     {
         store.RequireUpgradedServers = servers.RequireUpgraded;
-        store.NeedsShortStatements = () => servers.AnyIsBefore(new(0, 10, 0));
+        store.NeedsShortStatements = () => servers.AnyIsBefore(new Version(0, 10, 0));
         await servers.LookAsync(cancel);
-        await PrepareImportAsync(cancel);
+        await RunStepAsync(PrepareUnlessImportedAsync, cancel);
         await RunStepAsync(SyncAsync, cancel);
     }
 
@@ -144,11 +144,9 @@ internal sealed class RecordSync(
         while (store.State.Deployment.Head is null)
         {
             await Background.PauseAsync(PrepareEvery, TimeProvider.System, stop);
-            await PrepareImportAsync(stop);
+            await RunStepAsync(PrepareUnlessImportedAsync, stop);
         }
     }
-
-    private Task PrepareImportAsync(CancellationToken stop) => RunStepAsync(PrepareUnlessImportedAsync, stop);
 
     private async Task PrepareUnlessImportedAsync(CancellationToken cancel)
     {
@@ -175,7 +173,7 @@ internal sealed class RecordSync(
     private Task<bool> SendToEarlierAsync(StoredDeployment stored, LocalRecords local, RecordWrite[] writes, CancellationToken cancel) =>
         DeploymentWriter.WithLimitAsync(limit => earlier.SendAsync(stored, local, writes, limit), cancel);
 
-    // Runs a background step, and logs each new failure once. Calls run into the same failure by themselves.
+    // Runs a background step, and logs each new failure once. It need not throw: calls get the same failure themselves.
     private async Task RunStepAsync(Func<CancellationToken, Task> step, CancellationToken cancel)
     {
         try

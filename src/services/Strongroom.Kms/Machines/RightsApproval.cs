@@ -110,7 +110,7 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         {
             return (true, refusal.Cause);
         }
-        catch (Exception silent) when (silent is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException or OperationCanceledException)
+        catch (Exception unanswered) when (unanswered is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException or OperationCanceledException)
         {
             // A withdrawn server is stopped while the HSM refuses it. That refusal must not count as the failure of a loop.
             cancel.ThrowIfCancellationRequested();

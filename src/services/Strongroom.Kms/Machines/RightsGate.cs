@@ -8,7 +8,7 @@ namespace Strongroom.Kms.Machines;
 /// <param name="events">Null if the KMS runs without the other servers.</param>
 internal sealed class RightsGate(RecordStore store, RightsApproval rights, OwnEvents? events)
 {
-    /// <summary>Gets approval, and writes. If certainly nothing was stored, the approval is kept for a retry.</summary>
+    /// <summary>Gets approval, and writes. If nothing can have been stored, a retry reuses the approval.</summary>
     /// <param name="operation">Null if the change gives no right.</param>
     public async Task<bool> WriteApprovedAsync(string? operation, Func<Task<bool>> write, CancellationToken cancel)
     {

@@ -25,7 +25,7 @@ public sealed record ServerVersion(string Server, string Version)
 
         if (!after.SharesIdentities(records) && HasLongPolicy(after) && !HasLongPolicy(records))
         {
-            RequireVersion(records, others, new(0, 10, 0));
+            RequireVersion(records, others, new Version(0, 10, 0));
         }
     }
 
@@ -35,6 +35,7 @@ public sealed record ServerVersion(string Server, string Version)
     internal static bool AnyIsBefore(Version release, RecordSet records, IEnumerable<string> others) =>
         others.Any(server => System.Version.TryParse(records.Find(Kind, server)?.Version, out var version) && version < release);
 
+    // Whether a user, group or role has an inline policy that servers before 0.10 can't read.
     private static bool HasLongPolicy(RecordSet records) =>
         records.Identities() is { } identities
         && identities
@@ -45,7 +46,8 @@ public sealed record ServerVersion(string Server, string Version)
 
     private static void RequireVersion(RecordSet records, IEnumerable<string> others, Version needed)
     {
-        var older = others.Where(server => !System.Version.TryParse(records.Find(Kind, server)?.Version, out var version) || version < needed).ToArray();
+        bool HasRunNeeded(string server) => System.Version.TryParse(records.Find(Kind, server)?.Version, out var version) && version >= needed;
+        var older = others.Where(server => !HasRunNeeded(server)).ToArray();
         if (older.Length > 0)
         {
             throw new AwsException(

@@ -173,10 +173,8 @@ internal sealed class Withdrawals(RecordStore store, string folder)
         return [.. undone];
     }
 
-    private List<JsonNode> UndoneAmong(IEnumerable<(string Right, JsonNode Node)> parts)
-    {
-        return [.. parts.Where(part => Undone.Contains(part.Right)).Select(part => part.Node)];
-    }
+    private List<JsonNode> UndoneAmong(IEnumerable<(string Right, JsonNode Node)> parts) =>
+        [.. parts.Where(part => Undone.Contains(part.Right)).Select(part => part.Node)];
 
     private static void Remove(string path, JsonObject record, JsonNode entry)
     {
@@ -209,12 +207,10 @@ internal sealed class Withdrawals(RecordStore store, string folder)
     }
 
     // The name is not part of the right, because an import renames a key without ending its sessions.
-    private static IEnumerable<string> SessionKeysIn(RecordSet records)
-    {
-        return records.All(SessionKey.Kind).Select(key => Hash($"session key\n{Convert.ToHexString(key.Key)}"));
-    }
+    private static IEnumerable<string> SessionKeysIn(RecordSet records) =>
+        records.All(SessionKey.Kind).Select(key => Hash($"session key\n{Convert.ToHexString(key.Key)}"));
 
-    // The unique id tells a user from a later namesake. The random salt tells a console password from a later one.
+    // Identifies a record. The id differs for a later user with the same name, and the salt for a later password.
     private static string OwnerOf(string path, JsonObject record) => $"{path}\n{record["Id"] ?? record["Salt"]}";
 
     // Returns the rights that a deletion revokes: the record itself and each list entry.

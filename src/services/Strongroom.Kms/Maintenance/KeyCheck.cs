@@ -21,6 +21,7 @@ public sealed class KeyCheck(string folder)
     /// <summary>Requests a check. A KMS that serves begins it within a second.</summary>
     public void Ask() => File.WriteAllBytes(_request, []);
 
+    /// <summary>Writes the result of a check, and then deletes the request.</summary>
     /// <param name="wasAsked">Whether a request was waiting when the check began.</param>
     internal void Answer(IReadOnlyList<string> unusable, bool wasAsked)
     {

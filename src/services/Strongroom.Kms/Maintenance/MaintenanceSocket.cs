@@ -72,14 +72,14 @@ public static class MaintenanceSocket
                 check.Ask();
             }
 
-            if (request.AcceptOlder is { } ofOlder && older.Found is not null)
+            if (request.AcceptOlder is { } olderApproval && older.Found is not null)
             {
-                older.Approve(ofOlder);
+                older.Approve(olderApproval);
             }
 
-            if (request.AcceptDamage is { } ofDamage && damaged.Found is not null)
+            if (request.AcceptDamage is { } damageApproval && damaged.Found is not null)
             {
-                damaged.Approve(ofDamage);
+                damaged.Approve(damageApproval);
             }
 
             if (request.Forget is { } paths)
@@ -98,7 +98,7 @@ public static class MaintenanceSocket
             var damage = damaged.Found;
             var isChecking = older.IsUndecided || check.IsAsked;
             var checkedState = request.ChecksPolicies ? kms.State : null;
-            return new(older.Found?.Encode(), damage, setAside.Read(), isChecking, [.. check.Unusable], kms.Rotation)
+            return new MaintenanceReport(older.Found?.Encode(), damage, setAside.Read(), isChecking, [.. check.Unusable], kms.Rotation)
             {
                 NewKeys = request.CountKeysAfter is { } sequence ? kms.CountKeysAfter(sequence) : 0,
                 LastChange = kms.State?.LastChange.Sequence,

@@ -51,7 +51,7 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
         }
     }
 
-    /// <param name="stored">Reads the store. Called after the file is read, so no entry in transit is missed.</param>
+    /// <param name="stored">Reads the store. Called after the file is read, so a moving entry is not missed.</param>
     internal IEnumerable<string> Read(Func<RecordSet> stored) => Pending.Concat(PathsIn(stored()));
 
     internal bool HasKey(Func<RecordSet> stored) => Read(stored).Any(path => path.StartsWith("keys/", StringComparison.Ordinal));
@@ -72,7 +72,8 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
         {
             using var held = Lock();
             var pending = Pending;
-            records!.Change(all => pending.Aggregate(all, (extended, path) => extended.With(Kind, new(path))));
+            RecordSet AddEntry(RecordSet all, string path) => all.With(Kind, new Entry(path));
+            records!.Change(all => pending.Aggregate(all, AddEntry));
             Write([]);
         }
     }

@@ -17,9 +17,9 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
     {
         await records.LookAsync();
         var clients = ClientsOf(request.UserId); // The report lists the clients from before the revocation.
-        while (request.RevokesClients && ClientsOf(request.UserId) is [_, ..] left)
+        while (request.RevokesClients && ClientsOf(request.UserId) is [_, ..] remaining)
         {
-            await records.ChangeUnderLockAsync(ClientManagement.LockName, set => Revoke(set, left.Take(ClientsAtOnce), request.UserId), cancel);
+            await records.ChangeUnderLockAsync(ClientManagement.LockName, set => Revoke(set, remaining.Take(ClientsAtOnce), request.UserId), cancel);
         }
 
         var viewer = ViewerIn(request.Viewer?.Origin.Region, request, users);
@@ -54,7 +54,7 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
         var state = records.State;
         var keysOfClients = clients.SelectMany(client => state.Kmip.KeysOf(client.Place).Append(client.Key)).ToHashSet();
         var usable = new List<UsableKey>();
-        var hidden = 0;
+        var hiddenCount = 0;
         foreach (var region in state.Keys.GroupBy(key => key.Record.Region))
         {
             var call = users.Begin(caller, operation: "", [], new CallOrigin(Address: "", IsSecure: true, region.Key));
@@ -64,16 +64,16 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
             foreach (var view in region.Select(key => KeyView.Of(state, state.Now(key))))
             {
                 cancel.ThrowIfCancellationRequested();
-                var isOfClients = keysOfClients.Contains(view.Key.Record.Id);
-                if (!isOfClients && !mayUse(view))
+                var isUsedByKmipClients = keysOfClients.Contains(view.Key.Record.Id);
+                if (!isUsedByKmipClients && !mayUse(view))
                 {
                     continue;
                 }
 
                 var permissions = new KeyPermissions(call, access, view);
-                var byClients = isOfClients ? permissions.OfKmipClients(state.Kmip) : [];
+                var clientPermissions = isUsedByKmipClients ? permissions.OfKmipClients(state.Kmip) : [];
                 var userArn = Partitions.Shown(caller.Arn, region.Key);
-                KeyPermission[] granted = [.. permissions.OfUse(caller, isAnySession: false), .. byClients.Where(entry => entry.Principal == userArn)];
+                KeyPermission[] granted = [.. permissions.OfUse(caller, isAnySession: false), .. clientPermissions.Where(entry => entry.Principal == userArn)];
                 if (granted is [])
                 {
                     continue;
@@ -81,7 +81,7 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
 
                 if (viewer is not null && !Sees(viewer, view.Key))
                 {
-                    hidden++;
+                    hiddenCount++;
                     continue;
                 }
 
@@ -91,7 +91,8 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
             }
         }
 
-        return new(clients, [.. usable.OrderBy(key => key.Aliases.FirstOrDefault() ?? key.Arn, StringComparer.Ordinal)]) { HiddenKeys = hidden };
+        var sorted = usable.OrderBy(key => key.Aliases.FirstOrDefault() ?? key.Arn, StringComparer.Ordinal);
+        return new UserReport(clients, [.. sorted]) { HiddenKeys = hiddenCount };
     }
 
     private bool Sees(AwsCall viewer, KnownKey key) =>

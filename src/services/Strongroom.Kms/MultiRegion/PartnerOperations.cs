@@ -49,9 +49,9 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
         }
 
         NewKeyAccess.Require(call, key);
-        if (state.Key(key.Name) is { } known)
+        if (state.Key(key.Name) is { } existing)
         {
-            access.Authorise(call, "ReplicateKey", known, context: null);
+            access.Authorise(call, "ReplicateKey", existing, context: null);
         }
         else
         {
@@ -63,9 +63,9 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
     }
 
     // Parcels of older deployments name no account. Then the recipient is the account that already has the key here, or else the deployment's first account.
-    private void RequireRecipient(AwsCall call, string key, string? named)
+    private void RequireRecipient(AwsCall call, string keyId, string? namedAccount)
     {
-        var recipient = named ?? state.Keys.FirstOrDefault(known => known.Record.Id == key)?.Record.Account ?? call.Rights.FirstAccount;
+        var recipient = namedAccount ?? state.Keys.FirstOrDefault(known => known.Record.Id == keyId)?.Record.Account ?? call.Rights.FirstAccount;
         if (recipient != call.Caller.AccountId)
         {
             throw new AwsException(
@@ -132,27 +132,26 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
         var copies = withSameId.Select(other => set.Key(other.Name)).OfType<KeyRecord>().ToArray();
         if (copies.FirstOrDefault(other => other.IsPrimary) is { } primary)
         {
-            throw new AwsException("AlreadyExistsException", $"Key {primary.Arn} is this cluster's own: ReplicateKey brings it to other regions.");
+            throw KmsErrors.AlreadyExists($"Key {primary.Arn} is this cluster's own: ReplicateKey brings it to other regions.");
         }
 
-        if (copies.FirstOrDefault(other => other.Account != key.Account) is { } foreign)
+        if (copies.FirstOrDefault(other => other.Account != key.Account) is { } ofOtherAccount)
         {
-            throw new AwsException("AlreadyExistsException", $"Key {foreign.Arn} already exists.");
+            throw KmsErrors.AlreadyExists($"Key {ofOtherAccount.Arn} already exists.");
         }
 
         // The replica would become a primary here too, and rotate by itself.
-        if (copies.FirstOrDefault(other => other.Region == key.PrimaryRegion) is { } moved)
+        if (copies.FirstOrDefault(other => other.Region == key.PrimaryRegion) is { } inPrimaryRegion)
         {
-            throw new AwsException(
-                "KMSInvalidStateException",
-                $"The key's primary is now in {moved.Region}, where this cluster has the replica {moved.Arn}: delete the replica, or move the primary to another region (UpdatePrimaryRegion), and send the key again."
+            throw KmsErrors.InvalidState(
+                $"The key's primary is now in {inPrimaryRegion.Region}, where this cluster has the replica {inPrimaryRegion.Arn}: delete the replica, or move the primary to another region (UpdatePrimaryRegion), and send the key again."
             );
         }
 
         if (copies.Length > 0)
         {
             var materials = SentMaterial.Join(copies[0].Materials, key.Materials)
-                ?? throw new AwsException("KMSInvalidStateException", $"{key.Arn} has newer key material than the parcel: send the key again.");
+                ?? throw KmsErrors.InvalidState($"{key.Arn} has newer key material than the parcel: send the key again.");
             key = key with { Materials = materials };
         }
 

@@ -52,10 +52,10 @@ internal sealed class RegionOperations(RecordStore records, KmsState state, KeyA
             throw key.IsPrimary ? KmsErrors.Unsupported($"{key.Arn} is already the multi-region primary key.") : KmsErrors.NotPrimary(key.Arn);
         }
 
-        if (state.Key(key.Name with { Region = region }) is { } next)
+        if (state.Key(key.Name with { Region = region }) is { } newPrimary)
         {
             call.Rights.Context["aws:RequestedRegion"] = [region];
-            access.Authorise(call, call.Operation, next, context: null);
+            access.Authorise(call, call.Operation, newPrimary, context: null);
         }
 
         await changes.ChangeAsync(key.Name, KeyNeed.Usable, WithNewPrimary, cancel);
@@ -92,7 +92,7 @@ internal sealed class RegionOperations(RecordStore records, KmsState state, KeyA
 
         if (set.Key(replica.Name) is not null)
         {
-            throw new AwsException("AlreadyExistsException", $"Key {replica.Arn} already exists.");
+            throw KmsErrors.AlreadyExists($"Key {replica.Arn} already exists.");
         }
 
         string[] regions = [.. primary.ReplicaRegions, replica.Region];

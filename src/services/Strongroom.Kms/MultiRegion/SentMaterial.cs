@@ -13,13 +13,14 @@ internal static class SentMaterial
     public static Material[]? Join(Material[] known, Material[] sent)
     {
         var isOtherKey = sent.Length == 0 || sent[0].Id != known[0].Id;
-        if (isOtherKey || (sent[^1].Id != known[^1].Id && Has(known, sent[^1])))
+        bool IsParcelOlder() => sent[^1].Id != known[^1].Id && Has(known, sent[^1]);
+        if (isOtherKey || IsParcelOlder())
         {
             return null;
         }
 
-        var common = known.Zip(sent).TakeWhile(pair => pair.First.Id == pair.Second.Id).Count();
-        return [.. sent[..common], .. known[common..].Where(material => !Has(sent, material)), .. sent[common..]];
+        var prefix = known.Zip(sent).TakeWhile(pair => pair.First.Id == pair.Second.Id).Count();
+        return [.. sent[..prefix], .. known[prefix..].Where(material => !Has(sent, material)), .. sent[prefix..]];
     }
 
     private static bool Has(Material[] materials, Material wanted) => Array.Exists(materials, other => other.Id == wanted.Id);

@@ -6,9 +6,7 @@ using Strongroom.Store.Sealing;
 
 namespace Strongroom.Kms.Records;
 
-/// <summary>
-/// The writes of one operation, which are committed all or not at all. They are committed only if the records that the operation read here are still the same.
-/// </summary>
+/// <summary>One operation's writes, committed atomically and only if the records read here are unchanged.</summary>
 internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEpoch)
 {
     private readonly List<Change> _changes = [];

@@ -11,17 +11,13 @@ internal sealed record GrantRecord(string Region, string Key, string Id, string 
 {
     public int Format { get; init; } = RecordJson.Format;
 
-    /// <summary>
-    /// The grantee's unique id at the time when the grant was created. Null if the grantee is an account, or if an earlier release wrote the record.
-    /// </summary>
+    /// <summary>The grantee's unique id at creation. Null for an account, and in records of earlier releases.</summary>
     public string? GranteeId { get; init; }
 
     /// <summary>The ARN of another principal that can retire the grant; null if there is none.</summary>
     public string? Retirer { get; init; }
 
-    /// <summary>
-    /// The unique id of the retiring principal at the time when the grant was created. Null if it is an account, or if an earlier release wrote the record.
-    /// </summary>
+    /// <summary>Like <see cref="GranteeId"/>, for the retiring principal.</summary>
     public string? RetirerId { get; init; }
 
     public string? Name { get; init; }

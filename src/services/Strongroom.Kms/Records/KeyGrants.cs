@@ -11,20 +11,15 @@ internal sealed record KeyGrants(
     ImmutableDictionary<KeyGrants.Subject, ImmutableList<GrantRecord>> ByContext
 )
 {
-    public static KeyGrants None { get; } =
-        new(
-            ImmutableSortedDictionary.Create<string, GrantRecord>(StringComparer.Ordinal),
-            ImmutableDictionary<string, ImmutableList<GrantRecord>>.Empty,
-            ImmutableDictionary<Subject, ImmutableList<GrantRecord>>.Empty
-        );
+    public static KeyGrants None { get; } = new(ImmutableSortedDictionary.Create<string, GrantRecord>(StringComparer.Ordinal), ByGrantee: [], ByContext: []);
 
     /// <summary>Adds grants with different ids. Each replaces a grant with the same id.</summary>
     public KeyGrants With(params IEnumerable<GrantRecord> grants)
     {
-        var others = grants.Aggregate(this, (rest, grant) => rest.Without(grant.Id));
-        var byId = others.ById.ToBuilder();
-        var byGrantee = others.ByGrantee.ToBuilder();
-        var byContext = others.ByContext.ToBuilder();
+        var withoutReplaced = grants.Aggregate(this, (rest, grant) => rest.Without(grant.Id));
+        var byId = withoutReplaced.ById.ToBuilder();
+        var byGrantee = withoutReplaced.ByGrantee.ToBuilder();
+        var byContext = withoutReplaced.ByContext.ToBuilder();
         foreach (var grant in grants)
         {
             var subject = Subject.Of(grant);

@@ -119,11 +119,13 @@ internal sealed record KeyRecord
     public KeyRecord Without(string? material)
     {
         var isReplica = IsMultiRegion && !IsPrimary;
+        // Pending material has never encrypted, so its id is dropped too. But a replica keeps its primary's list.
         bool IsRemovedEntirely(Material other) => other.Id == material && other.IsPending && !isReplica;
         var remaining = Materials.Where(other => !IsRemovedEntirely(other));
         return this with { Materials = [.. remaining.Select(other => other.Id == material ? other with { Token = [], ValidTo = null } : other)] };
     }
 
+    /// <summary>Returns the key's ARN in a region. A primary in another deployment has its own account.</summary>
     public string ArnIn(string region) => ArnOf(region, (region == PrimaryRegion ? PrimaryAccount : null) ?? Account, Id);
 
     public static string ArnOf(string region, string account, string id) => $"arn:{Partitions.Of(region)}:kms:{region}:{account}:key/{id}";

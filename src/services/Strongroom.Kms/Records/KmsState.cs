@@ -37,7 +37,6 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
     /// <summary>Returns a key as it is now, without imported material that has expired.</summary>
     public KnownKey? Key(KeyName name) => _keys.GetValueOrDefault(name)?.Now(time);
 
-    /// <summary>Returns a stored key without imported material that has expired.</summary>
     public KnownKey Now(KnownKey key) => key.Now(time);
 
     /// <summary>Returns a key as it is stored, including imported material that has expired.</summary>
@@ -132,7 +131,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
                     _secretVersions[change.Path] = change.Version;
                 }
             }
-            else
+            else // The record was deleted.
             {
                 grants.Remove(change.Path);
                 Remove(change.Path);
@@ -188,7 +187,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
         }
     }
 
-    // A key from another deployment may have been deleted, and received again by another account.
+    // The account can differ: a key from another deployment may have been deleted, and received by another account.
     private void Replace(KnownKey former, KnownKey key)
     {
         _keys[key.Record.Name] = key;

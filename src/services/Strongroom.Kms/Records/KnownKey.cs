@@ -11,15 +11,12 @@ internal sealed class KnownKey(KeyRecord record)
 
     private readonly DateTimeOffset? _firstExpiry = record.Materials is [var only] ? only.ValidTo : record.Materials.Min(material => material.ValidTo);
 
-    // These are set when they are first read, by one thread or by several.
-    private string? _arn;
-    private ResourcePolicy? _policy;
-
     public KeyRecord Record => record;
 
-    public string Arn => _arn ??= record.Arn;
+    // Arn and Policy are set when they are first read, by one thread or by several.
+    public string Arn => field ??= record.Arn;
 
-    public ResourcePolicy Policy => _policy ??= ReadPolicy();
+    public ResourcePolicy Policy => field ??= ReadPolicy();
 
     /// <summary>Returns the key without expired imported material, which stays in the record up to a minute.</summary>
     public KnownKey Now(TimeProvider time)
@@ -41,8 +38,8 @@ internal sealed class KnownKey(KeyRecord record)
 
     private ResourcePolicy ReadPolicy()
     {
-        var common = Policies.GetValue(record.Policy, static policy => ResourcePolicy.Parse(policy, ResourcePolicy.MaxKeyPolicyLength));
-        return record.PrincipalIds is { } ids ? common.With(ids) : common;
+        var parsed = Policies.GetValue(record.Policy, static policy => ResourcePolicy.Parse(policy, ResourcePolicy.MaxKeyPolicyLength));
+        return record.PrincipalIds is { } ids ? parsed.With(ids) : parsed;
     }
 
     /// <summary>The sequence of the commit that wrote the record.</summary>

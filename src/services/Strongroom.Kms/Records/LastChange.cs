@@ -22,11 +22,11 @@ internal sealed class LastChange
             // The deployment's head changes with each of its records, even if a record only notes a use.
             var isHeadOfObserved = change.Path == DeploymentHead.Path && changes.Any(IsObserved);
             var isOnlyUse = change.Prepared is LastUse || IsObserved(change) || isHeadOfObserved;
-            _clients.Remove(change.Path, out var before);
+            _clients.Remove(change.Path, out var clientBefore);
             if (change.Prepared is KmipClient client)
             {
                 _clients[change.Path] = WithoutUses(client);
-                isOnlyUse = before == _clients[change.Path];
+                isOnlyUse = clientBefore == _clients[change.Path];
             }
 
             if (!isOnlyUse)

@@ -22,6 +22,7 @@ internal sealed class OrderedNames
         }
     }
 
+    // The first read sorts the collected names. The caller must hold the lock.
     private SortedSet<string> Names
     {
         get
@@ -57,6 +58,7 @@ internal sealed class OrderedNames
         {
             var last = Names.Max;
             var hasMore = last is not null && string.CompareOrdinal(after, last) < 0;
+            // The smallest text that sorts after `after` is `after` with the character 0 appended.
             return hasMore ? [.. Names.GetViewBetween(after + '\0', last).Take(most)] : [];
         }
     }

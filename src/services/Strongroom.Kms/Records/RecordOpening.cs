@@ -52,9 +52,10 @@ internal sealed class RecordOpening(
                 var (position, hash) = opened.Newest;
 
                 // Keep a request that is not approved yet, because an admin with a second factor may be signing it.
-                var asked = (accepted is null ? _older.Found : null) ?? new(position, hash, position, hash);
-                _older.Note(asked);
-                throw new StoreException($"{OlderRecords.Describe(asked)}. Repeat: strongroom store accept");
+                var unapproved = accepted is null ? _older.Found : null;
+                var request = unapproved ?? new Acceptance(position, hash, position, hash);
+                _older.Note(request);
+                throw new StoreException($"{OlderRecords.Describe(request)}. Repeat: strongroom store accept");
             }
 
             // List damaged KMIP objects before they are removed, so that their names are not free after a crash.
@@ -122,6 +123,7 @@ internal sealed class RecordOpening(
         }
     }
 
+    // Whether the store is still at the accepted head, so that the acceptance needs its commit.
     private bool IsStillToApply(Acceptance accepted, SealedStore opened) =>
         (!accepted.IsOfBackup || accepted.Head.Epoch < reachedEpoch) && opened.Newest == (accepted.Head, accepted.HeadHash);
 
@@ -190,8 +192,8 @@ internal sealed class RecordOpening(
 
     private async Task RestartWaitingPeriodsAsync(SealedStore store, KmsState state, CancellationToken cancel)
     {
-        KeyName[] ending = [.. state.Keys.Where(key => key.Record.Deletion is not null).Select(key => key.Record.Name)];
-        await Task.WhenAll(ending.Select(key => CommitAsync(store, state, set => WaitAgain(set, key), cancel)));
+        KeyName[] toDelete = [.. state.Keys.Where(key => key.Record.Deletion is not null).Select(key => key.Record.Name)];
+        await Task.WhenAll(toDelete.Select(key => CommitAsync(store, state, set => WaitAgain(set, key), cancel)));
         var destroyed = state.Kmip.Objects.Where(stored => stored.Deletion is not null).ToArray();
         foreach (var batch in destroyed.Chunk(StoreLimits.Operations))
         {
@@ -253,16 +255,16 @@ internal sealed class RecordOpening(
             WitnessedHead[] required = older is null ? [.. _fork.Missing.Where(head => !head.IsOwn), .. Witnessed] : [];
             return await SealedStore.OpenAsync(store, keys, anchor, state, cancel, accepted, required);
         }
-        catch (DamagedRecordsException found)
+        catch (DamagedRecordsException failure)
         {
-            _damaged.Note(found.Acceptable!.Damaged);
+            _damaged.Note(failure.Acceptable!.Damaged);
             throw;
         }
-        catch (RollbackException found) when (found.Acceptable is { } asked)
+        catch (RollbackException rollback) when (rollback.Acceptable is { } asked)
         {
-            _fork.NoteMissing(found.Missing);
+            _fork.NoteMissing(rollback.Missing);
             _older.Note(asked);
-            throw new StoreException(Explain(found.Missing, asked), found);
+            throw new StoreException(Explain(rollback.Missing, asked), rollback);
         }
     }
 
@@ -283,7 +285,7 @@ internal sealed class RecordOpening(
     private Anchor OpenAnchor(Acceptance? accepted)
     {
         var path = AnchorIn(folder);
-        var draft = AnchorIn(folder) + ".new";
+        var draft = path + ".new";
         File.Delete(draft);
         try
         {

@@ -37,10 +37,7 @@ internal sealed class RecordStore(ClusterKeys keys, SealedStore store, KmsState 
 
     public HeadId NewestHead => store.NewestId;
 
-    /// <summary>
-    /// The oldest epoch of which key material is still written. Material that was sealed in an earlier epoch is refused, because the HSMs
-    /// may destroy earlier domain keys. 0 means that there is no limit.
-    /// </summary>
+    /// <summary>New material of earlier epochs is refused, as the HSMs may destroy their keys. 0 is no limit.</summary>
     public ulong OldestEpoch
     {
         get => Volatile.Read(ref field);
@@ -77,10 +74,10 @@ internal sealed class RecordStore(ClusterKeys keys, SealedStore store, KmsState 
 
         // Another server may have re-encrypted the last records.
         await store.LookAsync();
-        var left = store.Resealer.CountBefore(epoch);
-        return hasMoreBatches || left == 0
-            ? left
-            : throw new StoreException($"{left} records were not re-encrypted. If this lasts, restart the KMS to check them for damage");
+        var remaining = store.Resealer.CountBefore(epoch);
+        return hasMoreBatches || remaining == 0
+            ? remaining
+            : throw new StoreException($"{remaining} records were not re-encrypted. If this lasts, restart the KMS to check them for damage");
     }
 
     /// <inheritdoc cref="SealedStore.Excludes"/>
@@ -116,9 +113,9 @@ internal sealed class RecordStore(ClusterKeys keys, SealedStore store, KmsState 
                 throw KmsErrors.Unavailable("the store in etcd does not answer");
             }
         }
-        catch (StoreException away)
+        catch (StoreException unreadable)
         {
-            throw KmsErrors.Unavailable(away.Message);
+            throw KmsErrors.Unavailable(unreadable.Message);
         }
     }
 
@@ -130,9 +127,9 @@ internal sealed class RecordStore(ClusterKeys keys, SealedStore store, KmsState 
         {
             await _freshness.ReadAsync();
         }
-        catch (StoreException away)
+        catch (StoreException unreadable)
         {
-            throw KmsErrors.Unavailable(away.Message);
+            throw KmsErrors.Unavailable(unreadable.Message);
         }
     }
 
