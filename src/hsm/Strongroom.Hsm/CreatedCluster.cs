@@ -26,8 +26,8 @@ public sealed record CreatedCluster(Module Module, string Code)
         string code = DrawCode();
         byte[] hash = await PasswordHash.CreateAsync(System.Text.Encoding.ASCII.GetBytes(code), cost, mode == ClusterMode.Fips, cancel);
         var admin = new UserRecord(Accounts.DrawId(), UserNames.FirstAdmin, Role.UnactivatedAdmin, hash, RandomNumber.Draw());
-        ClusterSettings ofFipsMode = ClusterSettings.Default with { StrictFips = true, RequireFipsProvider = hasFipsProvider };
-        Change[] settings = mode == ClusterMode.Fips ? [Change.Put(ClusterSettings.Path, ofFipsMode.Write())] : [];
+        ClusterSettings fipsSettings = ClusterSettings.Default with { StrictFips = true, RequireFipsProvider = hasFipsProvider };
+        Change[] settings = mode == ClusterMode.Fips ? [Change.Put(ClusterSettings.Path, fipsSettings.Write())] : [];
         return ([Change.Put(CreationRecord.Path, new CreationRecord(mode, now).Write()), Change.Put(admin.Path, admin.Write()), .. settings], code);
     }
 

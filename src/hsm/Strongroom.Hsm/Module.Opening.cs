@@ -71,7 +71,7 @@ public sealed partial class Module
         SealedStore store = await openStore(new RecordFollower(state, live, clock, options.FetchEpochKeys), cancel);
         if (begin?.Invoke([.. state.Membership.Members.Values]) is { } epoch)
         {
-            // Admins have accepted a store that may be an older copy. So its reports, requests and jobs are void.
+            // Admins have accepted a store that may be an older copy. So discard its reports, requests and jobs.
             string[] deleted = [.. store.Damaged, .. AcceptedKmsRecords.Reports(state.Kms)];
             await EpochStart.CommitAsync(store.Committer, state.Membership, epoch.Key, epoch.Members, deleted, cancel);
             await AcceptedRequests.EndAsync(store.Committer, state, cancel);
@@ -99,42 +99,39 @@ public sealed partial class Module
         bool lacksFipsProvider = false
     )
     {
-        using var live = new LiveKeys(1);
+        using var live = new LiveKeys(capacity: 1);
         var clocks = new Clock(clock, BootClock.System);
         var state = new ClusterView(clocks);
-        SealedStore store = await openStore(new RecordFollower(state, live, clocks), cancel);
-        await using (store)
+        await using SealedStore store = await openStore(new RecordFollower(state, live, clocks), cancel);
+        if (lacksFipsProvider && state.Settings.RequireFipsProvider)
         {
-            if (lacksFipsProvider && state.Settings.RequireFipsProvider)
-            {
-                return Refusals.FipsProviderRequired;
-            }
-
-            byte[] statementHash = SignerKey.ValueOf(Encoding.UTF8.GetBytes(statement));
-            var admins = new HashSet<string>(StringComparer.Ordinal);
-            foreach ((int index, AdminCredential credential) in credentials.Index())
-            {
-                if (state.Users.FindTyped(Role.Admin, credential.Name) is not { Locked: false } admin)
-                {
-                    return AdminRefusals.WrongAdmin(index);
-                }
-
-                SecondFactor factor = credential.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(statementHash, credential.Signature);
-                if (factor.Refusal(admin) is { } refusal)
-                {
-                    return refusal == Refusals.MfaNeeded ? AdminRefusals.SecondFactorMissing(admin.Name, statement) : refusal;
-                }
-
-                if (!await PasswordHash.VerifyAsync(credential.Password, admin.PasswordHash, cancel) || !factor.Holds(admin))
-                {
-                    return AdminRefusals.WrongAdmin(index);
-                }
-
-                admins.Add(admin.Name);
-            }
-
-            return admins.Count >= state.Quorum.Quorum ? Outcome.Ok : AdminRefusals.TooFewToAccept(state.Quorum.Quorum);
+            return Refusals.FipsProviderRequired;
         }
+
+        byte[] statementHash = SignerKey.ValueOf(Encoding.UTF8.GetBytes(statement));
+        var admins = new HashSet<string>(StringComparer.Ordinal);
+        foreach ((int index, AdminCredential credential) in credentials.Index())
+        {
+            if (state.Users.FindTyped(Role.Admin, credential.Name) is not { Locked: false } admin)
+            {
+                return AdminRefusals.WrongAdmin(index);
+            }
+
+            SecondFactor factor = credential.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(statementHash, credential.Signature);
+            if (factor.Refusal(admin) is { } refusal)
+            {
+                return refusal == Refusals.MfaNeeded ? AdminRefusals.SecondFactorMissing(admin.Name, statement) : refusal;
+            }
+
+            if (!await PasswordHash.VerifyAsync(credential.Password, admin.PasswordHash, cancel) || !factor.Holds(admin))
+            {
+                return AdminRefusals.WrongAdmin(index);
+            }
+
+            admins.Add(admin.Name);
+        }
+
+        return admins.Count >= state.Quorum.Quorum ? Outcome.Ok : AdminRefusals.TooFewToAccept(state.Quorum.Quorum);
     }
 
     /// <summary>Reads the cluster's mode from a store that no module uses.</summary>

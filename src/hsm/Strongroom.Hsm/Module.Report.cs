@@ -10,7 +10,6 @@ public sealed partial class Module
     // The size of a report is limited.
     private const int MaxNamedKeys = 256;
 
-    /// <summary>Returns the facts that management needs.</summary>
     public ModuleReport ReadReport()
     {
         var state = _parts.State;

@@ -210,7 +210,6 @@ public sealed partial class Module : IAsyncDisposable
     /// <summary>Renews certificates after they have expired.</summary>
     public RenewalRequests Renewals { get; }
 
-    /// <summary>Writes and reads the audit log.</summary>
     public AuditRequests Audit { get; }
 
     public KeyProbe Probe { get; }
@@ -293,9 +292,9 @@ public sealed partial class Module : IAsyncDisposable
         {
             return $"the store does not answer within {StoreAnswersWithin.TotalSeconds:0} s";
         }
-        catch (StoreException away)
+        catch (StoreException failure)
         {
-            return away.Message;
+            return failure.Message;
         }
     }
 
@@ -308,7 +307,7 @@ public sealed partial class Module : IAsyncDisposable
     /// <summary>Returns the most important counters of this HSM. strongroom_operations_total is exact.</summary>
     public IReadOnlyList<Counter> ReadCounters() => [.. _parts.Counters.Read(), .. ReadState()];
 
-    /// <summary>Returns all counters for /metrics. It adds roles, refusal codes and this HSM's position.</summary>
+    /// <summary>Returns all counters for /metrics, including roles, refusal codes and this HSM's position.</summary>
     public IReadOnlyList<Counter> ReadMetrics() =>
         [
             .. _parts.Counters.ReadByRole(),
@@ -371,11 +370,11 @@ public sealed partial class Module : IAsyncDisposable
     private static Counter Gauge(string name, ulong value) => new(name, value, IsGauge: true);
 
     // Makes untrusted text from the store fit a metric label, because a counter's whole name has at most 128
-    // characters. Long text keeps its last 6 characters, which tell members apart.
-    private static string Label(string text, int longest)
+    // characters. Long text ends with "..." and its last 6 characters, which tell members apart.
+    private static string Label(string text, int maxLength)
     {
-        var plain = string.Concat(text.Where(letter => char.IsAsciiLetterOrDigit(letter) || "-_.:/[]".Contains(letter, StringComparison.Ordinal)));
-        return plain.Length <= longest ? plain : $"{plain[..(longest - 9)]}...{plain[^6..]}";
+        var allowed = string.Concat(text.Where(letter => char.IsAsciiLetterOrDigit(letter) || "-_.:/[]".Contains(letter, StringComparison.Ordinal)));
+        return allowed.Length <= maxLength ? allowed : $"{allowed[..(maxLength - 9)]}...{allowed[^6..]}";
     }
 
     // Waits until the store stops, a background task fails or the audit log breaks, and returns the cause.

@@ -20,7 +20,7 @@ internal sealed class FipsGuard(ClusterMode mode, bool hasProvider, Func<Cluster
         return isStrict || hasProvider ? FipsRules.Refuse(use, call, key, data, onlyOfProvider: !isStrict) : null;
     }
 
-    /// <summary>Like the other overload, but null if the mechanism itself refuses: its cause comes first.</summary>
+    /// <summary>Returns why FIPS rules forbid the use, or null. A refusal by the mechanism comes first.</summary>
     public Cause? Refuse(Mechanism mechanism, Use use, in MechanismCall call, KeyLease key, ReadOnlySpan<byte> data) =>
         mode == ClusterMode.Fips && key.HasMaterial && mechanism.Check(use, call, key.Material, mode).IsOk ? Refuse(use, call, key.Material, data) : null;
 

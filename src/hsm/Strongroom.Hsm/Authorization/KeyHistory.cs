@@ -54,7 +54,7 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
             return Refusals.TrustNeedsRandomKey;
         }
 
-        // CKA_ENCRYPT and the other uses prove nothing, because the owner can turn them on and off again.
+        // Check the allowed mechanisms. CKA_ENCRYPT and other uses prove nothing: the owner can turn them on and off.
         bool onlyWraps = MechanismCatalog.All.Where(mechanism => key.Allows(mechanism.Number)).All(mechanism => mechanism is AesKeyWrapMechanism);
         return onlyWraps ? null : Refusals.TrustNeedsWrappingKey;
     }

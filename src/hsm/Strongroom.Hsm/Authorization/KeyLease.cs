@@ -11,13 +11,11 @@ internal readonly struct KeyLease(HsmObject item, KeyMaterial? material, TakenAp
     /// <summary>The object, in the version for which the permission was decided.</summary>
     public HsmObject Object { get; } = item;
 
-    /// <summary>Whether the object is a key.</summary>
     public bool HasMaterial => material is not null;
 
     public KeyMaterial Material => material ?? throw new InvalidOperationException("The object is not a key.");
 
-    /// <summary>Reports the result of the operation. Its approval is used up, unless the operation was refused.</summary>
-    /// <param name="cause">The cause of the refusal; null if the operation was carried out.</param>
+    /// <summary>Reports success (null), which uses up the approval, or a refusal, which does not.</summary>
     public void End(Cause? cause) => approval?.End(cause);
 
     /// <summary>The approval of the operation, for code that reports the result later; null if none was needed.</summary>

@@ -118,7 +118,6 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
         };
     }
 
-    /// <summary>Checks whether an unwrapped key may have these flags.</summary>
     public Outcome Unwrapped(ObjectFlags flags) => trusted.RefuseUnwrapped(flags) is { } refusal ? refusal : Outcome.Ok;
 
     /// <summary>Checks whether the owner may change an object in this way.</summary>
@@ -127,10 +126,8 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     /// <summary>Checks whether an admin may change an object's mark as trusted in this way.</summary>
     public Outcome<HsmObject> Marked(HsmObject item, HsmObject changed) => trusted.RefuseMark(item, changed) is { } refusal ? refusal : changed;
 
-    /// <summary>Checks whether the owner may destroy an object.</summary>
     public Outcome<HsmObject> Destroyed(HsmObject item) => trusted.RefuseDestruction(item) is { } refusal ? refusal : item;
 
-    /// <summary>Returns an object for copying.</summary>
     public Outcome<KeyLease> Copy(ObjectHandle handle, CallingInstance caller)
     {
         Outcome<HsmObject> item = Own(handle, caller, Permission.MakeObjects);
@@ -268,10 +265,10 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
         return See(handle, caller).Then<HsmObject>(visible => visible.Object.IsKey ? visible.Object : Refusals.NotAKey);
     }
 
-    /// <summary>States that an operation in several requests starts to use a key. Call it before <see cref="Use"/>.</summary>
+    /// <summary>Lets a multi-part operation outlive the key's destruction. Call before <see cref="Use"/>.</summary>
     public HeldKey Hold(ObjectHandle handle, CallingInstance caller) => (handle.IsSession ? caller.Objects.InUse : tokenObjects.InUse).Hold(handle);
 
-    /// <summary>Checks that an operation may continue with its key. A destroyed key counts as it last was.</summary>
+    /// <summary>Checks that a running operation may still use its key (its last version, if destroyed).</summary>
     public Outcome GoOn(HeldKey key, Use use, CallingInstance caller, ulong mechanism)
     {
         if (UseRules.Of(use) is not { } rule)

@@ -78,7 +78,7 @@ internal sealed class OpenedCache<TName, TValue>(int capacity) : IDisposable
         }
     }
 
-    // Checks one key. It stays for another pass if it was used. It is removed if it was not used, or was replaced.
+    // Queues the oldest entry again if it was used and is still cached. Otherwise closes it, unless already removed.
     private void KeepOrClose(Entry oldest)
     {
         if (oldest.Touched && _entries.TryGetValue(oldest.Name, out Entry? current) && ReferenceEquals(current, oldest))

@@ -13,7 +13,6 @@ internal enum Permission
     /// <summary>C_FindObjects, C_GetAttributeValue and C_GetObjectSize, for objects that the caller can see.</summary>
     SeeObjects,
 
-    /// <summary>Every use of a key.</summary>
     UseKeys,
 
     /// <summary>C_CreateObject, C_CopyObject, C_GenerateKey, C_GenerateKeyPair, C_UnwrapKey, C_DeriveKey.</summary>
@@ -62,7 +61,6 @@ internal enum Permission
     SetQuorumValues,
     SetQuorumTimeouts,
 
-    /// <summary>The HSM's audit log.</summary>
     ReadAudit,
 
     /// <summary>Get a request for a certificate of the cluster's present or next key. Clients notice nothing until the certificate is installed.</summary>

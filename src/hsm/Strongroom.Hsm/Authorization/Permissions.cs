@@ -31,8 +31,7 @@ internal static partial class Permissions
         return login is null ? Refusals.NotLoggedIn : Refusals.RoleMayNot;
     }
 
-    /// <summary>Decides whether a KMS server may do an operation.</summary>
-    /// <param name="server">The enrolled server of the caller; null if it is not enrolled.</param>
+    /// <summary>Decides whether a KMS server may do an operation. Null is a caller that is not enrolled.</summary>
     public static Outcome Check(EnrolledKmsServer? server, Permission permission)
     {
         Role role = server is null ? Role.None : Role.KmsServer;

@@ -50,7 +50,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     }
 
     /// <summary>Like <see cref="Admit(CallingInstance, Permission, NamedOperation?)"/>, but opens a request if approvals are missing.</summary>
-    /// <param name="operationText">Without an operation: completes "ADMIN may" with all that is changed.</param>
+    /// <param name="operationText">Describes the whole change after "ADMIN may". Used if operation is null.</param>
     public async ValueTask<Outcome<Mandate>> AdmitAsync(CallingInstance caller, Permission permission, NamedOperation? operation, string? operationText)
     {
         Login? login = logins.Current(caller);
@@ -301,7 +301,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     public ObjectHandle KeyOf(CallingInstance caller, ReadOnlySpan<byte> approvalData) =>
         (logins.Current(caller) is { } login ? tokens.Find(caller, login, approvalData)?.Key : null) ?? ObjectHandle.None;
 
-    /// <summary>Returns how many approvals a service needs; 0 or 1: none.</summary>
+    /// <summary>Returns the quorum value of a service. Below 2, no approvals are needed.</summary>
     public int Required(QuorumService service, HsmObject? key) =>
         service switch
         {
@@ -338,6 +338,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         };
     }
 
+    // A token for a key is always accepted. An admin's token may have to name its operation.
     private bool IsAccepted(QuorumToken token) => token.Key != ObjectHandle.None || !IsRefusedAsUnnamed(token.Operation);
 
     // Whether a token is refused because the cluster requires tokens to name their operation and its public key.
@@ -352,6 +353,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         return user is { Locked: true } ? Refusals.UserLocked : replaced;
     }
 
+    // Returns a mandate that is valid only while both the login and the approved request are.
     private Mandate BindToLogin(Login login, Mandate requested) =>
         new(view => Refuse(view, login, QuorumService.None, ObjectHandle.None, token: null) ?? requested.Refuse(view), use: requested.UseUp);
 

@@ -45,7 +45,7 @@ internal sealed class SealedKeys : IDisposable
         return KeyEncoding.Open(components.Span);
     }
 
-    /// <summary>Decrypts the key of a token object, only to check it.</summary>
+    /// <summary>Checks that the key of a token object can be decrypted.</summary>
     /// <exception cref="FormatException">See <see cref="Open"/>.</exception>
     public void Check(HsmObject item) => _tokenObjects.OpenSecret(PathOf(item.Handle), item.Sealed).Dispose();
 

@@ -7,7 +7,7 @@ namespace Strongroom.Hsm.Authorization;
 /// <summary>Gets the admins' approvals for a key's mark as trusted. They approve one key in one state, because its owner can change or replace it while they sign.</summary>
 internal sealed class TrustApproval(QuorumGate gate, KeyRing ring, ClusterView state, RecordNames names)
 {
-    /// <summary>Gets the approvals to store an object's new mark. They end if the object changes meanwhile.</summary>
+    /// <summary>Gets approvals to change CKA_TRUSTED. They become invalid if the object changes meanwhile.</summary>
     public async ValueTask<Outcome<Mandate>> AdmitAsync(CallingInstance caller, HsmObject marked)
     {
         if (!state.Objects.TryGet(marked.Handle, out HsmObject? shown))

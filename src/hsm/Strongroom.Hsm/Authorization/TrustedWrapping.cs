@@ -134,6 +134,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
     private bool KeepsQuorum(HsmObject item, HsmObject wrapping) =>
         wrapping.Has(ObjectFlags.Trusted) && Array.TrueForAll(tokenObjects.UnwrappingKeysOf(wrapping), key => key.HighestQuorum >= item.HighestQuorum);
 
+    // Whether wrapped keys depend on this key: a trusted AES or RSA key, or the stored private half of a trusted key.
     private bool IsEscrow(HsmObject item)
     {
         if (item.Has(ObjectFlags.Token) && IsPrivateHalf(item))

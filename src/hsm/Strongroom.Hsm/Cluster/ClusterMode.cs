@@ -1,9 +1,6 @@
 namespace Strongroom.Hsm.Cluster;
 
-/// <summary>
-/// Fixed when the cluster is created. FIPS means that only approved algorithms are allowed. It does not mean that a validated module is
-/// loaded.
-/// </summary>
+/// <summary>Fixed at creation. FIPS allows only approved algorithms, but does not imply a validated module.</summary>
 public enum ClusterMode
 {
     Fips = 1,

@@ -33,7 +33,6 @@ internal sealed class ClusterView(Clock clock)
     /// <summary>The newest stored heads of the HSMs' audit logs, by path.</summary>
     public ConcurrentDictionary<string, AuditHead> AuditHeads { get; } = new();
 
-    /// <summary>The settings that admins can change.</summary>
     public ClusterSettings Settings
     {
         get;
@@ -55,10 +54,8 @@ internal sealed class ClusterView(Clock clock)
     /// <summary>How many approvals the admins' services need.</summary>
     public QuorumSettings Quorum { get; set; } = QuorumSettings.Initial;
 
-    /// <summary>The HSMs of the cluster and their common data.</summary>
     public MembershipView Membership { get; } = new();
 
-    /// <summary>The records for the cluster's KMS.</summary>
     public KmsView Kms { get; } = new();
 
     /// <summary>CAs whose client certificates the cluster accepts, by reference.</summary>

@@ -50,10 +50,10 @@ internal sealed class CurrentView(SealedStore store, ClusterView state, BootCloc
 
         try
         {
-            // Don't wait for a store that is away, because the client can try another HSM.
+            // Don't wait for an unreachable store, because the client can try another HSM.
             return await _freshness.TryReadAsync(state.Settings.RevocationWithin, patience: TimeSpan.Zero, cancel) && store.Position >= wanted;
         }
-        catch (StoreException away) when (!away.Fatal)
+        catch (StoreException unreachable) when (!unreachable.Fatal)
         {
             return false;
         }

@@ -9,7 +9,7 @@ namespace Strongroom.Hsm.Cluster;
 /// A crypto-user's replaced password, which stays valid for some time. The record <c>module/passwords/NAME</c> has
 /// <c>[1, hash, generation, successor, until (Unix s)]</c>.
 /// </summary>
-/// <param name="Generation">That of the logins with this password.</param>
+/// <param name="Generation">The generation of the logins that use this password.</param>
 /// <param name="Successor">The generation that has replaced it. Any later change of the user's credentials ends this password at once.</param>
 internal sealed record FormerPassword(ReadOnlyMemory<byte> Hash, ulong Generation, ulong Successor, DateTimeOffset Until)
 {
@@ -39,8 +39,8 @@ internal sealed record FormerPassword(ReadOnlyMemory<byte> Hash, ulong Generatio
             reader.ReadUInt64(),
             DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64())
         );
-        bool isInOverlap = now < former.Until && former.Until - now <= MaxOverlap + TimeSpan.FromHours(1);
-        return former.Successor == user.Generation && isInOverlap ? former : null;
+        bool isEndPlausible = former.Until - now <= MaxOverlap + TimeSpan.FromHours(1);
+        return former.Successor == user.Generation && now < former.Until && isEndPlausible ? former : null;
     }
 
     public Change Put(string user)

@@ -12,7 +12,7 @@ internal sealed record SharedRecordSet(ImmutableSortedDictionary<string, SharedR
 {
     public static SharedRecordSet Empty { get; } = new(ImmutableSortedDictionary.Create<string, SharedRecord>(StringComparer.Ordinal), 1, default);
 
-    /// <summary>Adds, replaces or deletes a record.</summary>
+    /// <summary>Adds or replaces a record, or deletes it if its content is empty.</summary>
     public SharedRecordSet With(SharedRecord record, TimeSpan now) =>
         new(
             record.Content.IsEmpty ? ByName.Remove(record.Name) : ByName.SetItem(record.Name, record),

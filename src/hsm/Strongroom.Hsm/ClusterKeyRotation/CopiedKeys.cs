@@ -28,7 +28,7 @@ public sealed class CopiedKeys(ClusterKeys keys) : IDisposable
 
             return true;
         }
-        catch (Exception wrong) when (wrong is FormatException or UnknownEpochException)
+        catch (Exception failure) when (failure is FormatException or UnknownEpochException)
         {
             return false;
         }

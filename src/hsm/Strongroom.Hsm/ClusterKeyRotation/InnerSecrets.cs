@@ -30,7 +30,8 @@ internal sealed class InnerSecrets(ClusterKeys keys, SealedKeys sealedKeys)
     public ReadOnlyMemory<byte> Reseal(RecordChange record) =>
         record.Prepared switch
         {
-            var any when EpochNeededBy(any, ulong.MaxValue) >= keys.CurrentEpoch => record.Content!.Value,
+            // The record has no inner secret, or one that already uses the current epoch.
+            _ when EpochNeededBy(record.Prepared, ulong.MaxValue) >= keys.CurrentEpoch => record.Content!.Value,
             HsmObject item => ObjectRecord.Write(sealedKeys.Reseal(item)),
             ClusterCertificate certificate => CertificateRecord.Write(certificate with { SealedKey = ResealTlsKey(certificate.SealedKey) }),
             NextKeyRecord next => new NextKeyRecord(ResealTlsKey(next.SealedKey)).Write(),

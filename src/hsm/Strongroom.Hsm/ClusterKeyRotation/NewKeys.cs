@@ -64,7 +64,7 @@ internal sealed class NewKeys(
     {
         RotationRecord rotation = lasting.RecordOrFirst(Now);
 
-        // Removing an HSM or accepting a store begins an epoch outside this record. It restarts the schedule too.
+        // Removing an HSM or accepting a store begins an epoch without updating this record. Restart the schedule.
         rotation = rotation.Epoch < epoch ? rotation with { Epoch = epoch, Begun = Now } : rotation;
         IEnumerable<string> removed = rotation.Holders.Keys.Except(_membership.Members.Keys);
         return [RotationRecord.Put(rotation with { Holders = rotation.Holders.RemoveRange(removed).SetItem(hsm, epoch) })];

@@ -22,7 +22,6 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
     /// <summary>The epoch before which this HSM must destroy its keys now; null if there are no such keys.</summary>
     public ulong? DueBefore => state.Membership.Rotation?.OldestEpoch is { } oldest && IsDue(oldest) ? oldest : null;
 
-    /// <summary>Returns the members that have not confirmed the key of an epoch.</summary>
     public IEnumerable<string> Lacking(ulong epoch) =>
         state.Membership.Members.Keys.Where(hsm => state.Membership.ConfirmedEpochOf(hsm) < epoch).Order(StringComparer.Ordinal);
 
@@ -39,8 +38,8 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
         bool hasOldKeys = newest > Math.Max(1, rotation.OldestEpoch);
         if (hasOldKeys && !rotation.Retiring.Exists(old => old.Before == newest) && IsReached(newest))
         {
-            // Begins the first waiting period.
-            return [RotationRecord.Put(rotation with { Retiring = rotation.Retiring.Add(new(newest, now.Wall, IsUnused: false)) })];
+            var firstPeriod = new Retirement(newest, now.Wall, IsUnused: false);
+            return [RotationRecord.Put(rotation with { Retiring = rotation.Retiring.Add(firstPeriod) })];
         }
 
         if (rotation.Retiring is [{ IsUnused: true } unused, ..] && IsOver(unused) && records.CountBefore(unused.Before) == 0)
@@ -54,7 +53,7 @@ internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer reco
             return [];
         }
 
-        // The first period is over, so delete the epoch records. TicketEpoch keeps their note of ended tickets.
+        // The first period is over, so delete the epoch records. Save in TicketEpoch which tickets they have ended.
         var batch = EpochsUpTo(waiting.Before).Take(Committer.ChangesPerProposal - 1);
         Change[] deleted = [.. batch.Select(EpochRecord.PathOf).Select(Change.Delete)];
         if (deleted.Length > 0)

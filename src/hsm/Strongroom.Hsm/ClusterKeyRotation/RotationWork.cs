@@ -51,23 +51,26 @@ internal sealed class RotationWork(
         using var releasedOnExit = new EnteredSemaphore(_working);
         try
         {
-            if (newKeys.IsSupported)
+            if (!newKeys.IsSupported)
             {
-                await BeginScheduledAsync(cancel);
-                await ConfirmAsync(cancel);
-                // Both loops repeat until their step finds nothing left to write.
-                do
-                {
-                    await StepAsync(newKeys.EndOldTickets, cancel);
-                } while (await store.Resealer.ResealBatchAsync(cancel, secrets.Reseal));
-
-                while (await StepAsync(oldKeys.NextStep, cancel)) { }
-                await DestroyAsync();
+                return;
             }
+
+            await BeginScheduledAsync(cancel);
+            await ConfirmAsync(cancel);
+
+            // Re-encrypts batches until none is left. Old tickets can become due meanwhile.
+            do
+            {
+                await StepAsync(newKeys.EndOldTickets, cancel);
+            } while (await store.Resealer.ResealBatchAsync(cancel, secrets.Reseal));
+
+            while (await StepAsync(oldKeys.NextStep, cancel)) { }
+            await DestroyAsync();
         }
-        catch (Exception passing) when (passing is StoreException { Fatal: false } or SecretArenaFullException or AuditFailedException { LacksRoom: true })
+        catch (Exception temporary) when (temporary is StoreException { Fatal: false } or SecretArenaFullException or AuditFailedException { LacksRoom: true })
         {
-            notice($"the rotation of the cluster key waits: {passing.Message}");
+            notice($"the rotation of the cluster key waits: {temporary.Message}");
         }
     }
 
@@ -75,6 +78,7 @@ internal sealed class RotationWork(
 
     private async Task BeginScheduledAsync(CancellationToken cancel)
     {
+        // The commit checks the schedule again, because another HSM may have begun the epoch meanwhile.
         if (newKeys.IsScheduledNow && await CommitAsync(view => newKeys.IsScheduledNow ? newKeys.Begin(view, isOrdered: false) : [], cancel))
         {
             await journal.RecordAsync(AuditOperation.AdvanceEpoch, $"epoch {keys.CurrentEpoch}, by the schedule");
@@ -92,14 +96,14 @@ internal sealed class RotationWork(
 
     private async Task DestroyAsync()
     {
-        if (oldKeys.DueBefore is { } oldest && keepClusterKeys(oldest))
+        if (oldKeys.DueBefore is { } oldest && keepClusterKeys(oldest)) // Stores only the keys from this epoch on.
         {
             keys.DropBefore(oldest);
             await journal.RecordAsync(AuditOperation.DestroyClusterKeys, $"before epoch {oldest}");
         }
     }
 
-    // Commits a step if it is due. The first call of step only saves a wait for the store, and the second one decides.
+    // Calls step twice: first to avoid a needless wait for the store, then inside the commit, where the result counts.
     private async Task<bool> StepAsync(Func<Change[]> step, CancellationToken cancel) => step().Length > 0 && await CommitAsync(_ => step(), cancel);
 
     private async Task<bool> CommitAsync(Func<ISealedView, Change[]> step, CancellationToken cancel)

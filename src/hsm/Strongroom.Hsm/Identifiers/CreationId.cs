@@ -1,7 +1,4 @@
 namespace Strongroom.Hsm.Identifiers;
 
-/// <summary>
-/// Identifies one creation, change or destruction in the whole cluster: the instance that requested it, and the number that the instance
-/// gave to it.
-/// </summary>
+/// <summary>Identifies a creation, change or destruction cluster-wide, by the instance that requested it.</summary>
 internal readonly record struct CreationId(InstanceKey Instance, CreationNumber Number);

@@ -17,7 +17,7 @@ internal sealed class KeyEvents(ClusterView state, Journal journal)
     /// <summary>Logs a creation. If the new key is shared, each of its users gets an event too.</summary>
     /// <param name="made">The new object; None if the creation has failed.</param>
     /// <param name="publicKey">The public key of a pair.</param>
-    public void Created(CallingInstance caller, in AuditEvent e, ObjectHandle made, ObjectHandle publicKey = default)
+    public void Created(CallingInstance caller, in AuditEvent creation, ObjectHandle made, ObjectHandle publicKey = default)
     {
         HsmObject? key = Find(made);
         HsmObject? publicHalf = Find(publicKey);
@@ -27,37 +27,37 @@ internal sealed class KeyEvents(ClusterView state, Journal journal)
             publicHalf is null ? null : $"public {LabelOf(publicHalf)}",
             key is { TakesApprovals: true } ? $"use quorum {key.UseQuorum}, management quorum {key.HighestQuorum}" : null,
             key?.Has(ObjectFlags.Trusted) == true ? "CKA_TRUSTED=true" : null,
-            e.Detail,
+            creation.Detail,
         ];
-        journal.Management(caller, e with { Detail = string.Join(", ", facts.OfType<string>()) });
+        journal.Management(caller, creation with { Detail = string.Join(", ", facts.OfType<string>()) });
         foreach (HsmObject item in new[] { key, publicHalf }.OfType<HsmObject>())
         {
             // A key that is created for another user is logged as given to that user.
-            if (state.Users.Find(item.Owner) is { } owner && (owner.Name, owner.Role) != (e.Subject.User, e.Subject.Role))
+            if (state.Users.Find(item.Owner) is { } owner && (owner.Name, owner.Role) != (creation.Subject.User, creation.Subject.Role))
             {
-                LogUser(caller, e, Events.GiveKey, item, owner);
+                LogUser(caller, creation, Events.GiveKey, item, owner);
             }
 
             foreach (UserRecord user in item.SharedWith.Select(state.Users.Find).OfType<UserRecord>())
             {
-                LogUser(caller, e, Events.ShareKey, item, user);
+                LogUser(caller, creation, Events.ShareKey, item, user);
             }
         }
     }
 
-    /// <summary>Logs a change or a destruction.</summary>
-    /// <param name="before">From <see cref="Find"/>, before the operation.</param>
-    public void Changed(CallingInstance caller, in AuditEvent e, HsmObject? before)
+    /// <summary>Logs a change or a destruction. Call <see cref="Find"/> before it, and pass the result.</summary>
+    public void Changed(CallingInstance caller, in AuditEvent change, HsmObject? before)
     {
-        string? detail = e.Detail;
+        string? detail = change.Detail;
         if (before is not null)
         {
-            string current = LabelOf(Find(before.Handle) ?? before);
-            string labels = current == LabelOf(before) ? current : $"{current}, former {LabelOf(before)}";
+            string oldLabel = LabelOf(before);
+            string newLabel = LabelOf(Find(before.Handle) ?? before); // A destroyed key keeps its old label.
+            string labels = newLabel == oldLabel ? newLabel : $"{newLabel}, former {oldLabel}";
             detail = detail is null ? labels : $"{labels}: {detail}";
         }
 
-        journal.Management(caller, e with { Detail = detail });
+        journal.Management(caller, change with { Detail = detail });
     }
 
     private static string LabelOf(HsmObject key) => KeyLabel.Of(key.Attributes.Get(AttributeType.Label));

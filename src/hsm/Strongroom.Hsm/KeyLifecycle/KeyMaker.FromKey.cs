@@ -93,11 +93,12 @@ internal sealed partial class KeyMaker
     )
     {
         byte[]? ciphertext = null; // Encapsulate sets it. MakeAsync skips that if it recognises a repeated request.
-        Outcome<NewObject> Encapsulate(Mechanism mechanism, KeyLease key) =>
-            CheckSecret(raw, AttributeType.EncapsulateTemplate, key.Object)
-                .Then(template =>
-                    mechanism.Encapsulate(call, key.Material, TargetOf(template), mode, out ciphertext).Then(material => NewObject.Of(template, material))
-                );
+        Outcome<NewObject> Encapsulate(Mechanism mechanism, KeyLease key)
+        {
+            Outcome<CheckedTemplate> template = CheckSecret(raw, AttributeType.EncapsulateTemplate, key.Object);
+            var secret = template.Then(valid => mechanism.Encapsulate(call, key.Material, TargetOf(valid), mode, out ciphertext));
+            return secret.Then(material => NewObject.Of(template.Value, material));
+        }
 
         Outcome<NewObject> MakeKey() => MakeWith(Use.Encapsulate, publicKey, caller, call, Encapsulate);
         Outcome<NewObject[]> Make() => MakeKey().Then<NewObject[]>(key => new[] { key });
@@ -123,11 +124,12 @@ internal sealed partial class KeyMaker
         CancellationToken cancel
     )
     {
-        Outcome<NewObject> Decapsulate(Mechanism mechanism, KeyLease key) =>
-            CheckSecret(raw, AttributeType.DecapsulateTemplate, key.Object)
-                .Then(template =>
-                    mechanism.Decapsulate(call, key.Material, ciphertext.Span, TargetOf(template), mode).Then(material => NewObject.Of(template, material))
-                );
+        Outcome<NewObject> Decapsulate(Mechanism mechanism, KeyLease key)
+        {
+            Outcome<CheckedTemplate> template = CheckSecret(raw, AttributeType.DecapsulateTemplate, key.Object);
+            var secret = template.Then(valid => mechanism.Decapsulate(call, key.Material, ciphertext.Span, TargetOf(valid), mode));
+            return secret.Then(material => NewObject.Of(template.Value, material));
+        }
 
         return MakeOneAsync(caller, session, creation, () => MakeWith(Use.Decapsulate, privateKey, caller, call, Decapsulate), KeyTerms.None, cancel);
     }
@@ -155,17 +157,25 @@ internal sealed partial class KeyMaker
                     return refusal.Cause;
                 }
 
-                return template.KeyType is null
-                    ? Refusals.KindUnknown
-                    : mechanism.Unwrap(call, key.Material, wrapped.Span, TargetOf(template), mode).Then(material => NewObject.Of(template, material));
+                if (template.KeyType is null)
+                {
+                    return Refusals.KindUnknown;
+                }
+
+                var unwrapped = mechanism.Unwrap(call, key.Material, wrapped.Span, TargetOf(template), mode);
+                return unwrapped.Then(material => NewObject.Of(template, material));
             });
 
     // The second key (the salt key of HKDF) must allow derivation like the base key, and its derive template also applies. Otherwise a
     // caller could export an HMAC that is computed with this key.
-    private Outcome<NewObject> Derive(CallingInstance caller, Mechanism mechanism, MechanismCall call, KeyLease key, RawAttribute[] raw) =>
-        mechanism.OtherKeyOf(call) is { } handle
-            ? MakeWith(Use.Derive, handle, caller, call, (_, other) => Derive(mechanism, call with { OtherKey = other.Material }, key, other.Object, raw))
+    private Outcome<NewObject> Derive(CallingInstance caller, Mechanism mechanism, MechanismCall call, KeyLease key, RawAttribute[] raw)
+    {
+        return mechanism.OtherKeyOf(call) is { } saltHandle
+            ? MakeWith(Use.Derive, saltHandle, caller, call, DeriveWithSalt)
             : Derive(mechanism, call, key, other: null, raw);
+
+        Outcome<NewObject> DeriveWithSalt(Mechanism _, KeyLease salt) => Derive(mechanism, call with { OtherKey = salt.Material }, key, salt.Object, raw);
+    }
 
     private Outcome<NewObject> Derive(Mechanism mechanism, MechanismCall call, KeyLease key, HsmObject? other, RawAttribute[] raw)
     {
@@ -182,7 +192,8 @@ internal sealed partial class KeyMaker
     // Derives a data object whose length the template states. Keys with a derive template can only derive keys.
     private Outcome<NewObject> DeriveData(Mechanism mechanism, MechanismCall call, KeyLease key, HsmObject? other, RawAttribute[] raw)
     {
-        if (key.Object.Attributes.TryGet(AttributeType.DeriveTemplate, out _) || other?.Attributes.TryGet(AttributeType.DeriveTemplate, out _) == true)
+        static bool HasDeriveTemplate(HsmObject? item) => item?.Attributes.TryGet(AttributeType.DeriveTemplate, out _) == true;
+        if (HasDeriveTemplate(key.Object) || HasDeriveTemplate(other))
         {
             return Refusals.TemplateOfKeyViolated;
         }
@@ -240,7 +251,8 @@ internal sealed partial class KeyMaker
         }
 
         using KeyLease key = lease.Value;
-        Outcome<NewObject> made = fips.Refuse(mechanism, use, call, key, default) ?? MakeWithinArena(() => make(mechanism, key));
+        Cause? notApproved = fips.Refuse(mechanism, use, call, key, data: default);
+        Outcome<NewObject> made = notApproved ?? MakeWithinArena(() => make(mechanism, key));
         if (made.IsOk)
         {
             made.Value.Await(key.Approval);

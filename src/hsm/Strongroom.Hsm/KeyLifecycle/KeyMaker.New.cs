@@ -123,6 +123,7 @@ internal sealed partial class KeyMaker
 
         Outcome<NewObject> GenerateFrom(CheckedTemplate template)
         {
+            // A key from a password may be known outside the HSM, so it counts as imported.
             Outcome<KeyMaterial> generated = mechanism.GenerateKey(call, raw, mode);
             return mechanism.GeneratesFromPassword
                 ? generated.Then(material => NewObject.Of(template, material))
@@ -176,6 +177,7 @@ internal sealed partial class KeyMaker
         }
     }
 
+    // Returns both values, or the first refusal.
     private static Outcome<(T Public, T Private)> Both<T>(Outcome<T> publicHalf, Outcome<T> privateHalf) =>
         publicHalf.IsOk && privateHalf.IsOk ? (publicHalf.Value, privateHalf.Value) : (publicHalf.Cause ?? privateHalf.Cause)!;
 }

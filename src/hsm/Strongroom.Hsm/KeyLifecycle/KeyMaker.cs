@@ -79,7 +79,7 @@ internal sealed partial class KeyMaker(
             [
                 .. made.Value.Select(item => (item.IsToken, item.BuilderFor(login.User, sealedKeys, shares.Value, terms))),
             ];
-            Cause? sessionRefusal = parts.Any(part => !part.Token) ? RefuseSessionKey() : null;
+            Cause? sessionRefusal = parts.Any(part => !part.Token) ? RefuseSessionKey(shares.Value, terms) : null;
             Outcome<RecentCreations.Result> stored = sessionRefusal
                 ?? await keeper.AddAsync(caller, session, creation, parts, shares.Value, terms.IsUnique, cancel);
             Array.ForEach(made.Value, item => item.End(stored.Cause));
@@ -89,16 +89,16 @@ internal sealed partial class KeyMaker(
         {
             Array.ForEach(made.Value, item => item.Dispose());
         }
+    }
 
-        Cause? RefuseSessionKey()
+    private static Cause? RefuseSessionKey(UserRecord[] shares, KeyTerms terms)
+    {
+        if (shares.Length > 0)
         {
-            if (shares.Value.Length > 0)
-            {
-                return Refusals.SessionKeyNotShared;
-            }
-
-            return terms.IsUnique ? Refusals.SessionKeyNotUnique : null;
+            return Refusals.SessionKeyNotShared;
         }
+
+        return terms.IsUnique ? Refusals.SessionKeyNotUnique : null;
     }
 
     // 0 means no quorum. Otherwise as in CloudHSM: 2 to 8, and at most the owner plus the users with a share.

@@ -5,9 +5,7 @@ using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.KeyLifecycle;
 
-/// <summary>
-/// Shares keys with other users. If a share is withdrawn, the next request is refused, because every use reads the key's current version.
-/// </summary>
+/// <summary>Shares keys with other users. Unsharing acts at once, as each use reads the current version.</summary>
 internal sealed class KeySharing(KeyRing ring, UserTable users, Committer committer)
 {
     public ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle handle, string name, CancellationToken cancel) =>
@@ -16,7 +14,6 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
     public ValueTask<Outcome> UnshareAsync(CallingInstance caller, ObjectHandle handle, string name, CancellationToken cancel) =>
         ChangeAsync(caller, handle, name, Unshare, cancel);
 
-    /// <summary>Returns the owner and users of a key, and how many approvals it needs.</summary>
     public Outcome<KeyInfo> Describe(CallingInstance caller, ObjectHandle handle)
     {
         Outcome<HsmObject> described = ring.Describe(handle, caller);
@@ -35,7 +32,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
     /// <summary>Returns the crypto-users with these names, each only once.</summary>
     public Outcome<UserRecord[]> Named(IReadOnlyList<string> names, UserId owner)
     {
-        var found = new List<UserRecord>(names.Count);
+        var shareUsers = new List<UserRecord>(names.Count);
         foreach (string name in names)
         {
             if (users.FindTyped(Role.CryptoUser, name) is not { } user)
@@ -48,13 +45,13 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
                 return Refusals.SharedWithOwner;
             }
 
-            if (!found.Exists(other => other.Id == user.Id))
+            if (!shareUsers.Exists(other => other.Id == user.Id))
             {
-                found.Add(user);
+                shareUsers.Add(user);
             }
         }
 
-        return found.Count <= ObjectRecord.MaxShares ? found.ToArray() : Refusals.TooManyShares;
+        return shareUsers.Count <= ObjectRecord.MaxShares ? shareUsers.ToArray() : Refusals.TooManyShares;
     }
 
     private async ValueTask<Outcome> ChangeAsync(
@@ -65,8 +62,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
         CancellationToken cancel
     )
     {
-        // The approval is taken only once, although the change may be evaluated several times. This is correct, because the number of
-        // approvals of a key never changes.
+        // The commit may evaluate the change several times. One approval is enough, as a key's quorum never changes.
         Outcome<HsmObject> preview = ApplyChange(caller, handle, name, change, view: null);
         Outcome<Mandate> permitted = preview.IsOk ? ring.Manage(preview.Value, caller) : preview.Cause;
         if (!permitted.IsOk)

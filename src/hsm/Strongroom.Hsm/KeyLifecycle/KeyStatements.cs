@@ -10,18 +10,14 @@ using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.KeyLifecycle;
 
-/// <summary>
-/// Attestations of keys: JSON with the public key and all attributes that are not secret. The signature is over exactly these bytes.
-/// </summary>
+/// <summary>Attests keys in JSON: the public key and all non-secret attributes. These exact bytes are signed.</summary>
 internal sealed class KeyStatements(KeyRing ring)
 {
-    /// <summary>Identifies the format.</summary>
     public const string Format = "strongroom-key-attestation-v1";
 
     // The text is for people and scripts, not for HTML, so characters need no escaping for it.
     private static readonly JsonWriterOptions Pretty = new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>The cluster, HSM and time that a statement names.</summary>
     public sealed record Setting(string Cluster, string Hsm, ClusterMode Mode, string Version, DateTimeOffset Now);
 
     /// <summary>Returns the statement. Only the key's users can get one.</summary>
@@ -85,6 +81,12 @@ internal sealed class KeyStatements(KeyRing ring)
             json.WriteString("nonce", Convert.ToHexStringLower(nonce));
         }
 
+        WriteKey(json, item, publicHalf);
+        json.WriteEndObject();
+    }
+
+    private static void WriteKey(Utf8JsonWriter json, HsmObject item, ReadOnlySpan<byte> publicHalf)
+    {
         json.WriteStartObject("key");
         json.WriteString("key-reference", $"0x{item.Handle.Value:x16}");
         json.WriteStartObject("attributes");
@@ -103,7 +105,6 @@ internal sealed class KeyStatements(KeyRing ring)
             json.WriteString("public-key", PemEncoding.WriteString("PUBLIC KEY", publicHalf));
         }
 
-        json.WriteEndObject();
         json.WriteEndObject();
     }
 

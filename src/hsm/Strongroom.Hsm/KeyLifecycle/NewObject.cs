@@ -7,26 +7,18 @@ using Strongroom.Hsm.Users;
 namespace Strongroom.Hsm.KeyLifecycle;
 
 /// <summary>A new object with its key and attributes, before it has a handle and an owner. The key stays open until this is disposed.</summary>
-internal sealed class NewObject : IDisposable
+internal sealed class NewObject(HsmObject draft, KeyMaterial? openKey) : IDisposable
 {
     private const int CheckValueSize = 3;
 
-    private readonly HsmObject _draft;
-    private readonly KeyMaterial? _material;
     private readonly List<TakenApproval> _approvals = [];
 
-    private NewObject(HsmObject draft, KeyMaterial? material)
-    {
-        _draft = draft;
-        _material = material;
-    }
-
-    public bool IsToken => _draft.Has(ObjectFlags.Token);
+    public bool IsToken => draft.Has(ObjectFlags.Token);
 
     public static Outcome<NewObject> WithoutKey(CheckedTemplate template)
     {
         Cause? refusal = template.Class == ObjectClass.Certificate ? AddCertificateAttributes(template) : null;
-        return refusal is null ? new NewObject(DraftOf(template), material: null) : refusal;
+        return refusal is null ? new NewObject(DraftOf(template), openKey: null) : refusal;
     }
 
     /// <summary>Creates an imported key. Takes ownership of the material, even if it refuses.</summary>
@@ -71,22 +63,16 @@ internal sealed class NewObject : IDisposable
         }
     }
 
-    /// <summary>Tells the approvals whether the object was stored.</summary>
-    /// <param name="cause">The refusal; null if the object was stored.</param>
+    /// <summary>Reports the refusal to the approvals, or null if the object was stored.</summary>
     public void End(Cause? cause) => _approvals.ForEach(approval => approval.End(cause));
 
     /// <summary>Returns the function that creates the object when its handle is known. The terms apply only to secret and private keys.</summary>
     public ObjectKeeper.Build BuilderFor(UserId owner, SealedKeys sealedKeys, UserRecord[] shares, KeyTerms terms) =>
         handle =>
         {
-            HsmObject item = _draft with
-            {
-                Handle = handle,
-                Owner = owner,
-                Version = 0,
-                Sealed = _material is null ? null : sealedKeys.Seal(handle, _material),
-            };
-            if (_draft.Class is not (ObjectClass.SecretKey or ObjectClass.PrivateKey))
+            byte[]? sealedKey = openKey is null ? null : sealedKeys.Seal(handle, openKey);
+            HsmObject item = draft with { Handle = handle, Owner = owner, Version = 0, Sealed = sealedKey };
+            if (draft.Class is not (ObjectClass.SecretKey or ObjectClass.PrivateKey))
             {
                 return item;
             }
@@ -98,7 +84,8 @@ internal sealed class NewObject : IDisposable
     /// <summary>Returns a secret key's value in pinned memory. Refuses if its owner could not read it later.</summary>
     public Outcome<byte[]> Reveal(KeyRing ring, SealedKeys sealedKeys)
     {
-        if (_material is not SecretKey key || !ring.OwnerMayRead(_draft with { Sealed = sealedKeys.Seal(_draft.Handle, key) }))
+        // The check needs the encrypted key, because it compares the value with those of trusted keys.
+        if (openKey is not SecretKey key || !ring.OwnerMayRead(draft with { Sealed = sealedKeys.Seal(draft.Handle, key) }))
         {
             return Refusals.Secret;
         }
@@ -108,7 +95,7 @@ internal sealed class NewObject : IDisposable
         return value;
     }
 
-    public void Dispose() => _material?.Release();
+    public void Dispose() => openKey?.Release();
 
     private static Outcome<NewObject> Complete(CheckedTemplate template, KeyMaterial material, ObjectFlags origin = ObjectFlags.None)
     {

@@ -31,7 +31,7 @@ internal sealed class ObjectKeeper(
 
     public ObjectHandle NewSessionHandle() => handles.ForSession();
 
-    /// <summary>Returns the result of this request if it was already carried out.</summary>
+    /// <summary>Finds the result of a request that was already carried out or cancelled.</summary>
     public bool TryRecall(CallingInstance caller, CreationNumber creation, out RecentCreations.Result result)
     {
         var creationId = new CreationId(caller.Instance, creation);
@@ -39,7 +39,6 @@ internal sealed class ObjectKeeper(
     }
 
     /// <summary>Stores one object, or both objects of a key pair.</summary>
-    /// <param name="creation">The number that the instance gave to this creation.</param>
     /// <param name="shares">Users with whom the objects are shared. All of them must exist when the objects are stored.</param>
     /// <param name="isUnique">See <see cref="KeyTerms.IsUnique"/>. It applies to the last object.</param>
     /// <param name="cancel">Stops waiting. The objects may exist after this.</param>
@@ -135,7 +134,7 @@ internal sealed class ObjectKeeper(
         );
     }
 
-    /// <summary>Destroys an object that the caller owns.</summary>
+    /// <summary>Destroys an object that the caller owns. A repeated request succeeds without a second write.</summary>
     public async ValueTask<Outcome> DestroyAsync(
         CallingInstance caller,
         SessionId session,
@@ -223,8 +222,12 @@ internal sealed class ObjectKeeper(
         if (handle.IsSession)
         {
             Outcome<HsmObject> changed = ApplyChange(caller, session, handle, template);
-            bool isStored = changed.IsOk && caller.Objects.TryPut(changed.Value);
-            return isStored ? Outcome.Ok : changed.Cause ?? Refusals.TooManyObjects;
+            if (!changed.IsOk)
+            {
+                return changed.Cause;
+            }
+
+            return caller.Objects.TryPut(changed.Value) ? Outcome.Ok : Refusals.TooManyObjects;
         }
 
         CreationId? creationId = creation is { } given ? new CreationId(caller.Instance, given) : null;
@@ -233,8 +236,7 @@ internal sealed class ObjectKeeper(
             return Outcome.Ok;
         }
 
-        // The approval is taken only once, although the change may be evaluated several times. This is correct, because the number of
-        // approvals of a key never changes.
+        // The commit may evaluate the change several times. One approval is enough, as a key's quorum never changes.
         Outcome<HsmObject> preview = ApplyChange(caller, session, handle, template);
         if (!preview.IsOk)
         {
@@ -335,6 +337,7 @@ internal sealed class ObjectKeeper(
             : Alteration.Set(item.Value, template).Then(changed => ring.Changed(item.Value, changed));
     }
 
+    // Derives a handle from the request. An object that the same request has created may already have it.
     private ObjectHandle FreeHandle(CreationId creationId, int part)
     {
         for (int attempt = 0; attempt < MaxHandleAttempts; attempt++)
@@ -411,7 +414,6 @@ internal sealed class ObjectKeeper(
         }
     }
 
-    // Returns a result or a refusal without writing anything.
     private static Proposal<Outcome<RecentCreations.Result>> Answer(Outcome<RecentCreations.Result> answer) => Proposal.Refuse(answer);
 
     // Makes a change depend on the user's record, so that the user can't be deleted, or the login ended, at the same time.
@@ -423,7 +425,7 @@ internal sealed class ObjectKeeper(
 
     private Outcome DestroyInInstance(CallingInstance caller, ObjectHandle handle)
     {
-        Outcome<HsmObject> item = CheckDestruction(caller, session: default, handle); // only token objects need it
+        Outcome<HsmObject> item = CheckDestruction(caller, session: default, handle); // only token objects need one
         if (item.IsOk)
         {
             caller.Objects.Remove(handle);

@@ -28,20 +28,20 @@ internal sealed record KeyAddress(ReadOnlyMemory<byte> Cluster, ReadOnlyMemory<b
     /// <summary>Reads a signed address and verifies the signature of its cluster. Null if it is not valid.</summary>
     public static KeyAddress? Read(ReadOnlyMemory<byte> signed) => ClusterSignature.Decode(signed, Fields, Format, reader =>
         {
-            var read = new KeyAddress(
+            var address = new KeyAddress(
                 reader.ReadByteString(),
                 reader.ReadByteString(),
                 DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()),
                 reader.ReadByteString()
             );
-            bool isSigned = read.Cluster.Length == Ed25519.KeySize && ClusterSignature.IsBy(read.Cluster, Kind, signed);
-            return isSigned && IsOnCurve(read.Point.Span) ? read : null;
+            bool isSigned = address.Cluster.Length == Ed25519.KeySize && ClusterSignature.IsBy(address.Cluster, Kind, signed);
+            return isSigned && IsOnCurve(address.Point.Span) ? address : null;
         });
 
     private static bool IsOnCurve(ReadOnlySpan<byte> point)
     {
-        bool fits = EvpKey.TryOpenEcPublic(EcCurve.P384, point, out EvpKey? key);
+        bool isOnCurve = EvpKey.TryOpenEcPublic(EcCurve.P384, point, out EvpKey? key);
         key?.Dispose();
-        return fits;
+        return isOnCurve;
     }
 }

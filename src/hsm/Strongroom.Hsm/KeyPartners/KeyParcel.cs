@@ -35,8 +35,8 @@ internal sealed record KeyParcel(ReadOnlyMemory<byte> Sender, KeyAddress To, str
     public static KeyParcel? Read(ReadOnlyMemory<byte> signed) => ClusterSignature.Decode(signed, Fields, Format, reader =>
         {
             byte[] sender = reader.ReadByteString();
-            var to = new KeyAddress(reader.ReadByteString(), default, DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()), reader.ReadByteString());
-            var read = new KeyParcel(sender, to, reader.ReadTextString(), reader.ReadByteString(), reader.ReadByteString());
-            return ClusterSignature.IsBy(sender, Kind, signed) ? read : null;
+            var to = new KeyAddress(reader.ReadByteString(), Point: default, DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64()), reader.ReadByteString());
+            var parcel = new KeyParcel(sender, to, reader.ReadTextString(), reader.ReadByteString(), reader.ReadByteString());
+            return ClusterSignature.IsBy(sender, Kind, signed) ? parcel : null;
         });
 }

@@ -27,7 +27,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
     /// <summary>The public key that identifies this cluster to its partners.</summary>
     public byte[] PublicKey => _signature.PublicKey();
 
-    /// <summary>Creates a new signed address of this cluster.</summary>
+    /// <summary>Creates a signed <see cref="KeyAddress"/>, to which partners can send keys.</summary>
     public (byte[] Address, DateTimeOffset Until) MakeAddress()
     {
         using EvpKey addressKey = EvpKey.GenerateEc(EcCurve.P384);
@@ -78,7 +78,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
         }
 
         using SecretBuffer secret = gathered.Value;
-        var parcel = new KeyParcel(PublicKey, to, id.ToString(), details, default);
+        var parcel = new KeyParcel(PublicKey, to, id.ToString(), details, Envelope: default);
         parcel = parcel with { Envelope = KeyEnvelope.Seal(to.Point.Span, parcel.Purpose, secret.Span) };
         ReadOnlyMemory<byte> signed = _signature.Sign(KeyParcel.Kind, parcel.Write());
         return (signed, partner);
@@ -107,6 +107,7 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
             return ring.HasEnded(id) ? Refusals.KmsKeyEnded : Refusals.KmsKeyEnding;
         }
 
+        // Null if the address has expired, or can no longer decrypt the parcel.
         using SecretBuffer? secret = parcel.To.Until > clock.Wall ? Open(parcel) : null;
         Outcome<ReceivedKey> received = secret is null ? Refusals.KeyAddressOld : Seal(id, secret);
         return received.Then<(ReceivedKey, KeyPartner)>(key => (key with { Details = parcel.Details }, partner));
@@ -161,12 +162,12 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
         (string Spec, string Usage)? firstKind = null;
         try
         {
-            int at = 0;
-            while (at < secret.Length)
+            int offset = 0;
+            while (offset < secret.Length)
             {
-                int length = BinaryPrimitives.ReadInt32BigEndian(secret.Span[at..]);
-                ReadOnlySpan<byte> encoded = secret.Span.Slice(at + LengthSize, length);
-                at += LengthSize + encoded.Length;
+                int length = BinaryPrimitives.ReadInt32BigEndian(secret.Span[offset..]);
+                ReadOnlySpan<byte> encoded = secret.Span.Slice(offset + LengthSize, length);
+                offset += LengthSize + encoded.Length;
                 KeyToken token = KeyToken.Decode(id, encoded);
                 using KeyMaterial key = token.Key;
                 firstKind ??= (token.Spec.Name, token.Usage); // all tokens must be of this kind
@@ -184,11 +185,11 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
                 tokens.Add(new MadeToken(secrets.Seal(id.ToString(), encoded), token.MaterialId, KeyTokenMaker.PublicKeyOf(key)));
             }
         }
-        catch (Exception unknown) when (unknown is FormatException or ArgumentException or IndexOutOfRangeException or CryptoException)
+        catch (Exception failure) when (failure is FormatException or ArgumentException or IndexOutOfRangeException or CryptoException)
         {
             return Refusals.KeyParcelNewer; // the parcel is authentic, so a newer release must have written it
         }
 
-        return firstKind is (string spec, string usage) ? new ReceivedKey(id, spec, usage, default, tokens) : Refusals.KeyParcelWrong;
+        return firstKind is (string spec, string usage) ? new ReceivedKey(id, spec, usage, Details: default, tokens) : Refusals.KeyParcelWrong;
     }
 }

@@ -21,15 +21,7 @@ public static class EcPoint
     /// two parts of a hybrid point do not match.</returns>
     public static ReadOnlySpan<byte> FromAttribute(EcCurve curve, ReadOnlySpan<byte> value)
     {
-        foreach (var size in (ReadOnlySpan<int>)[curve.PointSize, curve.CompressedPointSize])
-        {
-            var header = size < 128 ? 2 : 3; // tag and length of a DER OCTET STRING, which is optional
-            if (value.Length == header + size && value.SequenceEqual(ToOctetString(value[header..])))
-            {
-                value = value[header..];
-                break;
-            }
-        }
+        value = WithoutOctetString(curve, value);
 
         if (value.Length == curve.PointSize && value[0] == Uncompressed)
         {
@@ -44,6 +36,20 @@ public static class EcPoint
 
         bool isCompressed = value.Length == curve.CompressedPointSize && value[0] is 0x02 or 0x03;
         return isCompressed ? Decompress(curve, value) : default;
+    }
+
+    private static ReadOnlySpan<byte> WithoutOctetString(EcCurve curve, ReadOnlySpan<byte> value)
+    {
+        foreach (var size in (ReadOnlySpan<int>)[curve.PointSize, curve.CompressedPointSize])
+        {
+            var headerSize = size < 128 ? 2 : 3; // DER tag and length
+            if (value.Length == headerSize + size && value.SequenceEqual(ToOctetString(value[headerSize..])))
+            {
+                return value[headerSize..];
+            }
+        }
+
+        return value;
     }
 
     private static ReadOnlySpan<byte> Decompress(EcCurve curve, ReadOnlySpan<byte> point)

@@ -80,12 +80,12 @@ public static class KeyEncoding
         BinaryPrimitives.WriteUInt16LittleEndian(output[2..], checked((ushort)type));
         output[4] = curve;
         output[5] = (byte)parts.Length;
-        var at = HeaderSize + 2 * parts.Length;
+        var offset = HeaderSize + 2 * parts.Length;
         for (var index = 0; index < parts.Length; index++)
         {
             BinaryPrimitives.WriteUInt16LittleEndian(output[(HeaderSize + 2 * index)..], checked((ushort)parts[index].Length));
-            parts[index].Span.CopyTo(output[at..]);
-            at += parts[index].Length;
+            parts[index].Span.CopyTo(output[offset..]);
+            offset += parts[index].Length;
         }
 
         return buffer.Move();

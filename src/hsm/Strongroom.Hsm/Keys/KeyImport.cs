@@ -48,7 +48,7 @@ public static class KeyImport
         bytes = WithoutPadding(bytes);
         if (objectClass == ObjectClass.PrivateKey && type is KeyType.MlDsa or KeyType.MlKem)
         {
-            return PostQuantumPkcs8.Read(type, bytes) is { } read ? read : KeyRefusals.WrappedInvalid;
+            return PostQuantumPkcs8.Read(type, bytes) is { } postQuantumKey ? postQuantumKey : KeyRefusals.WrappedInvalid;
         }
 
         if (objectClass != ObjectClass.PrivateKey || EvpKey.FromPkcs8(bytes) is not { } key)
@@ -63,7 +63,8 @@ public static class KeyImport
             _ => KeyType.Ec,
         };
         bool isAllowed = type == actualType && (type != KeyType.Rsa || RsaImport.IsAllowed(key, mode));
-        if (!isAllowed || (mode == ClusterMode.Fips && !IsCurveApproved(key)) || !key.IsConsistent())
+        bool isCurveRefused = mode == ClusterMode.Fips && !IsCurveApproved(key);
+        if (!isAllowed || isCurveRefused || !key.IsConsistent())
         {
             key.Dispose();
             return KeyRefusals.WrappedInvalid;
@@ -93,6 +94,7 @@ public static class KeyImport
     private static bool IsPaddedToDes3(KeyType type, ReadOnlySpan<byte> bytes) =>
         type == KeyType.Des3 && System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(bytes[^WrapBlock..], [8, 8, 8, 8, 8, 8, 8, 8]);
 
+    // Also true for an RSA key, which has no curve.
     private static bool IsCurveApproved(EvpKey key) => key.Curve is not { Approved: false } && key.Raw != RawCurve.X25519;
 
     private static Outcome<KeyMaterial> ImportSecret(KeyType type, ReadOnlySpan<RawAttribute> template)

@@ -18,10 +18,10 @@ internal static class PostQuantumImport
 
     public static Outcome<KeyMaterial> FromTemplate(ObjectClass objectClass, KeyType type, ReadOnlySpan<RawAttribute> template)
     {
-        var set = FindSet(type, template);
-        if (!set.IsOk)
+        var parameterSet = FindSet(type, template);
+        if (!parameterSet.IsOk)
         {
-            return set.Cause;
+            return parameterSet.Cause;
         }
 
         var hasValue = template.TryFind(AttributeType.Value, out var value);
@@ -33,22 +33,22 @@ internal static class PostQuantumImport
 
         if (objectClass == ObjectClass.PublicKey)
         {
-            return set.Value.IsPublicKey(value)
-                ? new PostQuantumKey(ObjectClass.PublicKey, set.Value, value.ToArray(), secret: null)
+            return parameterSet.Value.IsPublicKey(value)
+                ? new PostQuantumKey(ObjectClass.PublicKey, parameterSet.Value, value.ToArray(), secret: null)
                 : KeyRefusals.ComponentInvalid.On(AttributeType.Value);
         }
 
-        if (hasSeed && seed.Length != set.Value.SeedSize)
+        if (hasSeed && seed.Length != parameterSet.Value.SeedSize)
         {
             return KeyRefusals.ComponentInvalid.On(AttributeType.Seed);
         }
 
-        if (hasValue && value.Length != set.Value.PrivateKeySize)
+        if (hasValue && value.Length != parameterSet.Value.PrivateKeySize)
         {
             return KeyRefusals.ComponentInvalid.On(AttributeType.Value);
         }
 
-        if (Private(set.Value, seed, value) is { } key)
+        if (Private(parameterSet.Value, seed, value) is { } key)
         {
             return key;
         }
@@ -56,8 +56,7 @@ internal static class PostQuantumImport
         return hasSeed ? KeyRefusals.Inconsistent.On(AttributeType.Seed) : KeyRefusals.ComponentInvalid.On(AttributeType.Value);
     }
 
-    /// <summary>Creates a private key from its seed, its expanded form, or both.</summary>
-    /// <returns>Null if they are invalid.</returns>
+    /// <summary>Creates a private key from its seed, its expanded form, or both. Returns null if invalid.</summary>
     public static PostQuantumKey? Private(PostQuantumParameterSet set, ReadOnlySpan<byte> seed, ReadOnlySpan<byte> expanded)
     {
         bool seedFits = seed.IsEmpty || seed.Length == set.SeedSize;
@@ -76,7 +75,7 @@ internal static class PostQuantumImport
 
     private static bool Expands(PostQuantumParameterSet set, ReadOnlySpan<byte> seed, ReadOnlySpan<byte> expanded)
     {
-        using var whole = set.Expand(seed);
-        return System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(whole.Span, expanded);
+        using var computed = set.Expand(seed);
+        return System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(computed.Span, expanded);
     }
 }

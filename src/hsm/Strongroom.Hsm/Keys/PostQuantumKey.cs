@@ -48,7 +48,7 @@ public sealed class PostQuantumKey(ObjectClass objectClass, PostQuantumParameter
 
     public override RawAttribute[] PublicAttributes()
     {
-        var number = new RawAttribute(AttributeType.ParameterSet, BitConverter.GetBytes((ulong)set.Number));
+        RawAttribute number = Number(AttributeType.ParameterSet, set.Number);
         var info = new RawAttribute(AttributeType.PublicKeyInfo, PostQuantumPkcs8.SubjectPublicKeyInfo(set, publicKey));
         return secret is null ? [number, new RawAttribute(AttributeType.Value, publicKey), info] : [number, info];
     }
@@ -57,6 +57,7 @@ public sealed class PostQuantumKey(ObjectClass objectClass, PostQuantumParameter
 
     public override Outcome Read(AttributeType type, IBufferWriter<byte> output)
     {
+        // Every private key has CKA_VALUE, its expanded form. It has CKA_SEED only if it is stored as a seed.
         bool isComponent = type == AttributeType.Value || (type == AttributeType.Seed && secret?.Length == set.SeedSize);
         if (secret is null || !isComponent)
         {

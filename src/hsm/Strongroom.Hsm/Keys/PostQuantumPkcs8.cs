@@ -20,10 +20,10 @@ internal static class PostQuantumPkcs8
         byte[] keyHeaders = [.. Header(OctetString, choiceHeader.Length + secret.Length), .. choiceHeader];
         byte[] algorithm = [.. Header(Sequence, set.Oid.Length), .. set.Oid];
         int contentLength = Version.Length + algorithm.Length + keyHeaders.Length + secret.Length;
-        byte[] front = [.. Header(Sequence, contentLength), .. Version, .. algorithm, .. keyHeaders];
-        using var encoded = SecretBuffer.Allocate(front.Length + secret.Length);
-        front.CopyTo(encoded.Span);
-        secret.CopyTo(encoded.Span[front.Length..]);
+        byte[] headers = [.. Header(Sequence, contentLength), .. Version, .. algorithm, .. keyHeaders];
+        using var encoded = SecretBuffer.Allocate(headers.Length + secret.Length);
+        headers.CopyTo(encoded.Span);
+        secret.CopyTo(encoded.Span[headers.Length..]);
         return encoded.Move();
     }
 
@@ -34,8 +34,7 @@ internal static class PostQuantumPkcs8
         return [.. Header(Sequence, algorithm.Length + bits.Length + publicKey.Length), .. algorithm, .. bits, .. publicKey];
     }
 
-    /// <summary>Reads a key and prefers its seed. If the encoding contains seed and expanded key, they must match.</summary>
-    /// <returns>Null if it is not such a key.</returns>
+    /// <summary>Reads a PKCS#8 key, or returns null. If it has a seed and an expanded key, they must match.</summary>
     public static PostQuantumKey? Read(KeyType type, ReadOnlySpan<byte> encoded)
     {
         try
@@ -44,8 +43,8 @@ internal static class PostQuantumPkcs8
             AsnDecoder.ReadIntegerBytes(info, AsnEncodingRules.DER, out var versionLength);
             var algorithm = ReadSequence(info[versionLength..], out var rest).ToArray();
             var set = PostQuantumKey.SetsOf(type).FirstOrDefault(set => algorithm.SequenceEqual(set.Oid));
-            var key = TryReadOctets(rest, out var content, out _) ? content : default;
-            return set is null || !trailing.IsEmpty ? null : ReadChoice(set, key);
+            bool hasKey = TryReadOctets(rest, out var key, out _);
+            return hasKey && set is not null && trailing.IsEmpty ? ReadChoice(set, key) : null;
         }
         catch (AsnContentException)
         {

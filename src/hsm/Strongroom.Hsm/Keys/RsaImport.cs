@@ -108,8 +108,8 @@ internal static class RsaImport
         {
             key =
                 objectClass == ObjectClass.PublicKey
-                    ? EvpKey.OpenRsaPublic(At(0), At(1))
-                    : EvpKey.OpenRsaPrivate(At(0), At(1), At(2), At(3), At(4), At(5), At(6), At(7));
+                    ? EvpKey.OpenRsaPublic(NumberAt(0), NumberAt(1))
+                    : EvpKey.OpenRsaPrivate(NumberAt(0), NumberAt(1), NumberAt(2), NumberAt(3), NumberAt(4), NumberAt(5), NumberAt(6), NumberAt(7));
         }
         catch (CryptoException refused) when (refused is not SecretArenaFullException)
         {
@@ -130,7 +130,7 @@ internal static class RsaImport
 
         return new RsaKey(objectClass, key);
 
-        ReadOnlySpan<byte> At(int index) => numbers[index].Span; // in the order of RsaKey.Numbers
+        ReadOnlySpan<byte> NumberAt(int index) => numbers[index].Span; // in the order of RsaKey.Numbers
     }
 
     // Computes the missing numbers from the first three: n, e and d. False if that fails, or a given number differs.
@@ -144,7 +144,8 @@ internal static class RsaImport
         var isConsistent = true;
         for (var index = 0; index < computed.Length; index++)
         {
-            isConsistent &= numbers[RequiredNumbers + index] is not { } given || CryptographicOperations.FixedTimeEquals(given.Span, computed[index].Span);
+            SecretBuffer? given = numbers[RequiredNumbers + index];
+            isConsistent &= given is null || CryptographicOperations.FixedTimeEquals(given.Span, computed[index].Span);
         }
 
         for (var index = 0; index < computed.Length; index++)

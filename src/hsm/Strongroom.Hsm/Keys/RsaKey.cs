@@ -30,15 +30,14 @@ public sealed class RsaKey(ObjectClass objectClass, EvpKey evp) : AsymmetricKey(
         return number.SequenceCompareTo(modulus.Span) < 0;
     }
 
-    /// <summary>Whether a number is greater than 1 and less than the modulus minus 1.</summary>
-    /// <param name="number">Big-endian. At most as long as the modulus.</param>
+    /// <summary>Whether 1 &lt; number &lt; modulus - 1. It is big-endian, and at most as long as the modulus.</summary>
     internal bool IsInside(ReadOnlySpan<byte> number)
     {
-        using var end = BigEndian("n", Size);
-        end.Span[^1] ^= 1; // subtracts 1, because a modulus is odd
+        using var limit = BigEndian("n", Size);
+        limit.Span[^1] ^= 1; // subtracts 1, because a modulus is odd
         var significant = number.TrimStart((byte)0);
         bool isAboveOne = significant.Length > 1 || significant is [> 1];
-        return isAboveOne && (significant.Length < end.Length || significant.SequenceCompareTo(end.Span) < 0);
+        return isAboveOne && (significant.Length < limit.Length || significant.SequenceCompareTo(limit.Span) < 0);
     }
 
     public override SecretBuffer Encode()

@@ -31,7 +31,7 @@ public sealed class SecretKey(KeyType type, SecretBuffer value) : KeyMaterial
             _ => length is >= 1 and <= MaxLength,
         };
 
-    public override SecretBuffer Encode() => KeyEncoding.Write(Class, type, 0, value);
+    public override SecretBuffer Encode() => KeyEncoding.Write(Class, type, curve: 0, value);
 
     public override Outcome<SecretBuffer> EncodeForWrapping() => SecretBuffer.CopyOf(value.Span);
 
@@ -52,7 +52,8 @@ public sealed class SecretKey(KeyType type, SecretBuffer value) : KeyMaterial
     public override byte[]? CheckValue()
     {
         // A FIPS provider does not encrypt with triple DES.
-        if (type != KeyType.Aes && (type != KeyType.Des3 || FipsModule.Loaded is not null))
+        bool canEncrypt = type == KeyType.Aes || (type == KeyType.Des3 && FipsModule.Loaded is null);
+        if (!canEncrypt)
         {
             return null;
         }

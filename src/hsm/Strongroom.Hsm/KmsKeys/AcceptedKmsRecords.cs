@@ -19,7 +19,7 @@ internal static class AcceptedKmsRecords
 
         // The store is at least as new as its newest epoch.
         DateTimeOffset storeTime = kms.Epochs.Values.Max(epoch => epoch.Begun) ?? DateTimeOffset.MinValue;
-        DateTimeOffset end = now + KeyTokenRing.MaxWait;
+        DateTimeOffset postponedTo = now + KeyTokenRing.MaxWait;
         await Task.WhenAll([
             .. kms.Epochs.Keys.Select(number => RewriteAsync(KmsRecords.PathOfEpoch(number), () => MarkAsUsed(number))),
             .. kms.Ends.Keys.Select(key => RewriteAsync(KmsRecords.PathOfEnd(key), () => Postpone(key))),
@@ -30,8 +30,8 @@ internal static class AcceptedKmsRecords
             kms.Epochs.GetValueOrDefault(number) is { } epoch && epoch.Used < now ? KmsRecords.Write(epoch with { Used = now }) : null;
 
         byte[]? Postpone(string key) =>
-            kms.Deletions.GetValueOrDefault(key) is { IsCancelled: false } deletion && deletion.At > storeTime && deletion.At < end
-                ? Write(deletion with { At = end })
+            kms.Deletions.GetValueOrDefault(key) is { IsCancelled: false } deletion && deletion.At > storeTime && deletion.At < postponedTo
+                ? Write(deletion with { At = postponedTo })
                 : null;
 
         byte[] Write(ScheduledDeletion deletion) =>

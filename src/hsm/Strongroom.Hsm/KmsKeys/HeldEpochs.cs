@@ -13,9 +13,7 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
     // Leaves room in the commit to delete the records of all holders.
     private const int MaxListedTogether = 64;
 
-    /// <summary>
-    /// Whether this HSM has the key of the newest epoch. It may lack older ones: an older store lists epochs whose keys were destroyed since.
-    /// </summary>
+    /// <summary>Whether this HSM has the newest epoch's key. An old store can list earlier, destroyed ones.</summary>
     public bool HasNewest => store.Epochs.Values.MaxBy(epoch => epoch.Number) is not { } newest || Has(newest);
 
     /// <summary>Whether this HSM has the key under which the cluster encrypts new tokens.</summary>
@@ -35,11 +33,11 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
     public bool IsUnused(ulong epoch) =>
         store.Servers.Values.ToArray() is { Length: > 0 } servers && Array.TrueForAll(servers, server => store.Renewals.GetValueOrDefault(server.Name) > epoch);
 
-    /// <summary>Destroys the keys of epochs that have ended. An HSM that lacks the newest key keeps them, because it has nothing else.</summary>
-    /// <returns>Whether a key was destroyed.</returns>
+    /// <summary>Destroys the keys of ended epochs, and returns whether there were any.</summary>
     public bool DestroyEnded()
     {
         ulong oldest = OldestListed;
+        // An HSM that lacks the newest key keeps the old ones, because it has nothing else.
         return HasNewest && keys.Destroy(epoch => epoch < oldest && IsUnused(epoch));
     }
 
@@ -54,11 +52,11 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
 
         // If the store lists one of these numbers, another HSM has generated a key for it that nobody has used. Our
         // epoch then begins at once, so that the other HSM gives up its key, and the reports of that key are deleted.
-        bool replaces = Array.Exists(unlisted, store.Epochs.ContainsKey);
-        DateTimeOffset? begun = replaces || !CanSeal ? now : null;
+        bool replacesOtherKey = Array.Exists(unlisted, store.Epochs.ContainsKey);
+        DateTimeOffset? begun = replacesOtherKey || !CanSeal ? now : null;
         var epochs = unlisted.Select(number => new TokenEpoch(number, keys.CheckOf(number), begun, now));
         var puts = epochs.Select(epoch => Change.Put(KmsRecords.PathOfEpoch(epoch.Number), KmsRecords.Write(epoch)));
-        var deletes = replaces ? store.Holders.Keys.Select(hsm => Change.Delete(KmsRecords.PathOfHolder(hsm))) : [];
+        var deletes = replacesOtherKey ? store.Holders.Keys.Select(hsm => Change.Delete(KmsRecords.PathOfHolder(hsm))) : [];
         return Proposal.Write(Outcome.Ok, [.. puts, .. deletes]);
     }
 

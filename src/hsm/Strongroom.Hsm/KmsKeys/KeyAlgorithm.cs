@@ -45,10 +45,10 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
     /// <summary>Returns the algorithm with this name, or null if the key can't be used for it.</summary>
     public static KeyAlgorithm? Find(string name, KeyToken token, Use use)
     {
-        KeyAlgorithm? found = Array.Find(All, algorithm => algorithm.Name == name);
+        KeyAlgorithm? match = Array.Find(All, algorithm => algorithm.Name == name);
         // Key specs don't list the *_ANY_SALT algorithms. They can verify wherever their base algorithm is listed.
-        string listedName = use == Use.Verify ? found?.VerifiesFor ?? name : name;
-        return found is not null && token.Spec.Row.AlgorithmsFor(token.Usage).Contains(listedName) ? found : null;
+        string listedName = use == Use.Verify ? match?.VerifiesFor ?? name : name;
+        return match is not null && token.Spec.Row.AlgorithmsFor(token.Usage).Contains(listedName) ? match : null;
     }
 
     private static Outcome Mac(DigestAlgorithm hash, Use use, KeyMaterial key, ReadOnlySpan<byte> data, ReadOnlySpan<byte> mac, IBufferWriter<byte> output)
@@ -87,19 +87,19 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         {
             Digest.Compute(hash, data, digest);
         }
-        else if (!data.TryCopyTo(digest) || data.Length != hash.Size) // The caller's digest is used as it is.
+        else if (data.Length != hash.Size || !data.TryCopyTo(digest)) // The caller's digest is used as it is.
         {
             return MechanismRefusals.DataLength;
         }
 
         // AWS encodes ECDSA signatures in DER.
         bool isEcdsa = scheme.Kind == SignatureKind.Ecdsa;
-        Span<byte> plain = stackalloc byte[evp.SignatureSize]; // the signature without DER; for ECDSA r and s
+        Span<byte> rawSignature = stackalloc byte[evp.SignatureSize]; // without DER; for ECDSA r and s
         if (use == Use.Sign)
         {
-            evp.Sign(scheme, digest, plain);
-            Span<byte> der = stackalloc byte[isEcdsa ? EcdsaSignature.MaxDerSize(plain.Length / 2) : 0];
-            output.Write(isEcdsa ? der[..EcdsaSignature.ToDer(plain, der)] : plain);
+            evp.Sign(scheme, digest, rawSignature);
+            Span<byte> der = stackalloc byte[isEcdsa ? EcdsaSignature.MaxDerSize(rawSignature.Length / 2) : 0];
+            output.Write(isEcdsa ? der[..EcdsaSignature.ToDer(rawSignature, der)] : rawSignature);
             return Outcome.Ok;
         }
 
@@ -108,8 +108,10 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
             return Refusals.KmsAlgorithm;
         }
 
-        bool isWellFormed = isEcdsa ? EcdsaSignature.TryFromDer(signature, plain) : signature.Length == plain.Length && signature.TryCopyTo(plain);
-        return isWellFormed && evp.Verify(scheme, digest, plain) ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
+        bool isWellFormed = isEcdsa
+            ? EcdsaSignature.TryFromDer(signature, rawSignature)
+            : signature.Length == rawSignature.Length && signature.TryCopyTo(rawSignature);
+        return isWellFormed && evp.Verify(scheme, digest, rawSignature) ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
     }
 
     private static Outcome SignWhole(Use use, KeyMaterial key, bool isDigest, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
@@ -173,11 +175,10 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
 
         if (use == Use.Sign)
         {
-            output.Write(
-                isDigest
-                    ? MlDsa.SignRepresentative(set, mlDsa.Secret, deterministic: false, data)
-                    : MlDsa.Sign(set, mlDsa.Secret, default, deterministic: false, data)
-            );
+            byte[] newSignature = isDigest
+                ? MlDsa.SignRepresentative(set, mlDsa.Secret, deterministic: false, data)
+                : MlDsa.Sign(set, mlDsa.Secret, default, deterministic: false, data);
+            output.Write(newSignature);
             return Outcome.Ok;
         }
 
@@ -217,17 +218,15 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
             return MechanismRefusals.PeerInvalid;
         }
 
-        using (peer)
+        using EvpKey peerKey = peer;
+        using SecretBuffer? secret = ec.Evp.Agree(peerKey);
+        if (secret is null)
         {
-            using SecretBuffer? secret = ec.Evp.Agree(peer);
-            if (secret is null)
-            {
-                return MechanismRefusals.PeerInvalid;
-            }
-
-            output.Write(secret.Span);
-            return Outcome.Ok;
+            return MechanismRefusals.PeerInvalid;
         }
+
+        output.Write(secret.Span);
+        return Outcome.Ok;
     }
 
     private static Outcome Encapsulate(Use use, KeyMaterial key, ReadOnlySpan<byte> ciphertext, IBufferWriter<byte> output)

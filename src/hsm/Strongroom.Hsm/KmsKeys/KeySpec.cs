@@ -14,9 +14,7 @@ internal sealed record KeySpec(KmsKeySpec Row, ObjectClass Class, KeyType Type, 
 
     public string Name => Row.Name;
 
-    /// <summary>
-    /// Whether a cluster in FIPS mode can create such keys. The others use a curve that is not approved.
-    /// </summary>
+    /// <summary>Whether a cluster in FIPS mode can create such keys. False for a curve that is not approved.</summary>
     public bool IsApproved { get; private init; } = true;
 
     public static KeySpec? Find(string name) => Array.Find(All, spec => spec.Name == name);

@@ -48,12 +48,10 @@ internal sealed class KeyTokenKeys : IDisposable
     /// <summary>The newest epoch whose key this HSM has; 0 if there is none.</summary>
     public ulong Newest => _opened.Keys.CurrentEpoch;
 
-    /// <summary>The epochs whose keys are in the file.</summary>
     public IReadOnlyCollection<ulong> Kept => _opened.Kept;
 
     public bool Has(ulong epoch) => _opened.Keys.Has(epoch);
 
-    /// <summary>Whether an epoch's key is in this HSM's key file, and not only in memory.</summary>
     public bool Keeps(ulong epoch) => _opened.Kept.Contains(epoch);
 
     /// <summary>Whether this HSM has the key that the cluster uses for this epoch.</summary>
@@ -140,9 +138,9 @@ internal sealed class KeyTokenKeys : IDisposable
         }
 
         var numbers = new List<ulong>();
-        for (int at = 1; at < keys.Length; at += EntrySize)
+        for (int offset = 1; offset < keys.Length; offset += EntrySize)
         {
-            numbers.Add(BinaryPrimitives.ReadUInt64BigEndian(keys[at..]));
+            numbers.Add(BinaryPrimitives.ReadUInt64BigEndian(keys[offset..]));
         }
 
         return numbers;
@@ -155,11 +153,11 @@ internal sealed class KeyTokenKeys : IDisposable
         using SecretBuffer content = SecretBuffer.Allocate(Math.Max(1, stored.Length) + added.Length - 1);
         content.Span[0] = Format;
         int length = 1;
-        for (int at = 1; at < stored.Length; at += EntrySize)
+        for (int offset = 1; offset < stored.Length; offset += EntrySize)
         {
-            if (stays(BinaryPrimitives.ReadUInt64BigEndian(stored[at..])))
+            if (stays(BinaryPrimitives.ReadUInt64BigEndian(stored[offset..])))
             {
-                stored.Slice(at, EntrySize).CopyTo(content.Span[length..]);
+                stored.Slice(offset, EntrySize).CopyTo(content.Span[length..]);
                 length += EntrySize;
             }
         }
@@ -194,13 +192,14 @@ internal sealed class KeyTokenKeys : IDisposable
 
         public ImmutableHashSet<ulong> Kept { get; private set; } = [];
 
-        public void Add(ReadOnlySpan<byte> keys)
+        public void Add(ReadOnlySpan<byte> fileContent)
         {
-            List<ulong> numbers = EpochsIn(keys);
+            List<ulong> numbers = EpochsIn(fileContent);
             Kept = [.. numbers];
             for (int i = 0; i < numbers.Count; i++)
             {
-                Add(numbers[i], keys.Slice(1 + (i * EntrySize) + NumberSize, ClusterKeys.KeyLength));
+                int keyOffset = 1 + (i * EntrySize) + NumberSize; // 1: the format byte
+                Add(numbers[i], fileContent.Slice(keyOffset, ClusterKeys.KeyLength));
             }
         }
 

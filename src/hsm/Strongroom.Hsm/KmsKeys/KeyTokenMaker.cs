@@ -77,23 +77,23 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
     public static ReadOnlyMemory<byte> PublicKeyOf(KeyMaterial key) =>
         Array.Find(key.PublicAttributes(), attribute => attribute.Type == AttributeType.PublicKeyInfo).Value;
 
-    /// <summary>Returns the type of key with this name, if the cluster's mode allows it and it can have this usage.</summary>
+    /// <summary>Returns the key spec with this name, if the cluster's mode allows it and it has this usage.</summary>
     public Outcome<KeySpec> Find(string spec, string usage) =>
         KeySpec.Find(spec) is { } kind && kind.Row.AlgorithmsFor(usage).Length > 0 && IsAllowed(kind) ? kind : Refusals.KmsKeySpec;
 
     private bool IsAllowed(KeySpec kind) => mode != ClusterMode.Fips || kind.IsApproved;
 
-    private Outcome<MadeToken> Import(KmsKeyId id, string spec, string usage, Func<KeySpec, Outcome<KeyMaterial>> read)
+    private Outcome<MadeToken> Import(KmsKeyId id, string spec, string usage, Func<KeySpec, Outcome<KeyMaterial>> readKey)
     {
-        Outcome<KeySpec> kind = Find(spec, usage);
-        Outcome<KeyMaterial> made = kind.Then(read);
-        if (!made.IsOk)
+        Outcome<KeySpec> keySpec = Find(spec, usage);
+        Outcome<KeyMaterial> imported = keySpec.Then(readKey);
+        if (!imported.IsOk)
         {
-            return made.Cause;
+            return imported.Cause;
         }
 
-        using KeyMaterial key = made.Value;
-        return kind.Value.Fits(key) ? Seal(id, kind.Value, usage, key) : Refusals.KmsImportWrong;
+        using KeyMaterial key = imported.Value;
+        return keySpec.Value.Fits(key) ? Seal(id, keySpec.Value, usage, key) : Refusals.KmsImportWrong;
     }
 
     private MadeToken Seal(KmsKeyId id, KeySpec spec, string usage, KeyMaterial key)
@@ -120,24 +120,23 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
         try
         {
             using SecretBuffer content = secrets.Epochs.Imports.OpenSecret(id.ToString(), importToken);
-            return DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(content.Span)) > clock.Wall
-                ? KeyEncoding.Open(content.Span[ExpirySize..])
-                : Refusals.KmsImportExpired;
+            var until = DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(content.Span));
+            return until > clock.Wall ? KeyEncoding.Open(content.Span[ExpirySize..]) : Refusals.KmsImportExpired;
         }
-        catch (Exception wrong) when (wrong is FormatException or UnknownEpochException)
+        catch (Exception failure) when (failure is FormatException or UnknownEpochException)
         {
             return Refusals.KmsImportToken;
         }
     }
 
-    private Outcome<KeyMaterial> Unwrap(KeySpec kind, KeyMaterial unwrappingKey, string algorithm, ReadOnlySpan<byte> wrapped)
+    private Outcome<KeyMaterial> Unwrap(KeySpec keySpec, KeyMaterial unwrappingKey, string algorithm, ReadOnlySpan<byte> wrapped)
     {
         (ulong hash, ulong mgf) = algorithm.EndsWith("SHA_1", StringComparison.Ordinal) ? (Ckm.Sha1, Ckg.Mgf1Sha1) : (Ckm.Sha256, Ckg.Mgf1Sha256);
         var oaep = new MechanismCall(Ckm.RsaPkcsOaep, ParameterShape.Oaep, Hash: hash, Mgf: mgf);
         var rsaAes = new MechanismCall(Ckm.RsaAesKeyWrap, ParameterShape.RsaAesWrap, Bits: 256, Hash: hash, Mgf: mgf);
         MechanismCall? chosen = algorithm switch
         {
-            "RSAES_OAEP_SHA_1" or "RSAES_OAEP_SHA_256" when kind.Type != KeyType.Rsa => oaep,
+            "RSAES_OAEP_SHA_1" or "RSAES_OAEP_SHA_256" when keySpec.Type != KeyType.Rsa => oaep,
             "RSA_AES_KEY_WRAP_SHA_1" or "RSA_AES_KEY_WRAP_SHA_256" => rsaAes,
             _ => null,
         };
@@ -147,7 +146,7 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
         }
 
         Mechanism mechanism = MechanismCatalog.Find(call.Number, Use.Unwrap)!;
-        Outcome<KeyMaterial> key = mechanism.Unwrap(call, unwrappingKey, wrapped, new KeyTarget(kind.Class, kind.Type), mode);
+        Outcome<KeyMaterial> key = mechanism.Unwrap(call, unwrappingKey, wrapped, new KeyTarget(keySpec.Class, keySpec.Type), mode);
         return key.IsOk ? key : Refusals.KmsImportWrong;
     }
 }

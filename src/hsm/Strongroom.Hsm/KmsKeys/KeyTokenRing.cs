@@ -35,7 +35,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
             return permitted;
         }
 
-        if (!secrets.Follow())
+        if (!secrets.Follow()) // Without secrets, no KMS server was ever enrolled.
         {
             return Refusals.NotAKmsServer;
         }
@@ -57,7 +57,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
             using Crypto.SecretBuffer encoded = secrets.Epochs.Tokens.OpenSecret(id.ToString(), token);
             return Sealer.EpochOf(token) == state.Kms.SealingEpoch ? token : (ReadOnlyMemory<byte>)secrets.Seal(id.ToString(), encoded.Span);
         }
-        catch (Exception wrong) when (wrong is FormatException or UnknownEpochException)
+        catch (Exception failure) when (failure is FormatException or UnknownEpochException)
         {
             return Refusals.KeyTokenWrong;
         }
@@ -114,15 +114,15 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
 
     private Outcome<KeyToken> Open(KmsKeyId id, ReadOnlyMemory<byte> token)
     {
-        Sha256Name name = Sha256Name.Of(token.Span);
-        if (_live.Retain(name) is { } live)
+        Sha256Name tokenHash = Sha256Name.Of(token.Span);
+        if (_live.Retain(tokenHash) is { } cached)
         {
-            if (live.Id == id && secrets.Epochs.Has(live.Epoch))
+            if (cached.Id == id && secrets.Epochs.Has(cached.Epoch))
             {
-                return MarkEpochAsUsed(live);
+                return MarkEpochAsUsed(cached);
             }
 
-            live.Release();
+            cached.Release();
             return Refusals.KeyTokenWrong;
         }
 
@@ -131,14 +131,14 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
             using Crypto.SecretBuffer encoded = secrets.Epochs.Tokens.OpenSecret(id.ToString(), token);
             KeyToken opened = KeyToken.Decode(id, encoded.Span) with { Epoch = Sealer.EpochOf(token) };
             opened.TryRetain(); // one reference for the cache, and one for the caller
-            _live.Keep(name, opened);
+            _live.Keep(tokenHash, opened);
             return MarkEpochAsUsed(opened);
         }
         catch (UnknownEpochException) when (state.Kms.Epochs.GetValueOrDefault(Sealer.EpochOf(token)) is { Begun: null })
         {
-            return Refusals.KmsKeysComing;
+            return Refusals.KmsKeysComing; // The epoch has not begun, and its key has not reached this HSM yet.
         }
-        catch (Exception wrong) when (wrong is FormatException or UnknownEpochException)
+        catch (Exception failure) when (failure is FormatException or UnknownEpochException)
         {
             return Refusals.KeyTokenWrong;
         }

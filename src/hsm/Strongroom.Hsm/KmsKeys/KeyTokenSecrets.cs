@@ -48,10 +48,10 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
     }
 
     /// <summary>Encrypts a key token under the newest domain key that every HSM has.</summary>
-    public byte[] Seal(string id, ReadOnlySpan<byte> token) => Epochs.Tokens.Seal(view.SealingEpoch, id, 0, token);
+    public byte[] Seal(string id, ReadOnlySpan<byte> token) => Epochs.Tokens.Seal(view.SealingEpoch, id, version: 0, token);
 
     /// <summary>Encrypts the data of an import that is not complete.</summary>
-    public byte[] SealImport(string id, ReadOnlySpan<byte> waiting) => Epochs.Imports.Seal(view.SealingEpoch, id, 0, waiting);
+    public byte[] SealImport(string id, ReadOnlySpan<byte> data) => Epochs.Imports.Seal(view.SealingEpoch, id, 0, data);
 
     /// <summary>Derives a key for one purpose. It never changes. The caller must dispose it.</summary>
     public SecretBuffer Derive(string purpose)
@@ -92,7 +92,7 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
     private Change Draw(ulong epoch)
     {
         string path = KmsRecords.PathOfSecret(epoch);
-        using SecretBuffer drawn = SecretBuffer.Random(Length);
-        return Change.Put(path, KmsRecords.Write(new KmsSecret(epoch, _sealer.Seal(path, version: 0, drawn.Span))));
+        using SecretBuffer secret = SecretBuffer.Random(Length);
+        return Change.Put(path, KmsRecords.Write(new KmsSecret(epoch, _sealer.Seal(path, version: 0, secret.Span))));
     }
 }

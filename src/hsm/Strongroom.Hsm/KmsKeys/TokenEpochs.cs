@@ -71,6 +71,7 @@ internal sealed class TokenEpochs(
         using var releasedOnExit = new EnteredSemaphore(_stepping);
         try
         {
+            // Read the other HSMs' commits first. If the store can't be reached, the next round tries again.
             if (!state.Membership.IsAlone && !(await committer.TryLookAsync(cancel)).IsOk)
             {
                 return;
@@ -243,6 +244,7 @@ internal sealed class TokenEpochs(
             return true;
         }
 
+        // No epoch is created while the newest one still waits to begin.
         return newest.Begun is { } begun
             && (newest.Number < _view.Rotation.Wanted || IsDueByAge(begun) || newest.Number < state.Membership.Rotation?.MinTokenEpoch);
     }
@@ -261,6 +263,7 @@ internal sealed class TokenEpochs(
             || state.Membership.Removed.Any(removed => removed.At > begun);
     }
 
+    // Stores when older epochs were last used, at most once a day for each. A use postpones the epoch's end.
     private async ValueTask<bool> StoreUseTimesAsync(CancellationToken cancel)
     {
         IEnumerable<TokenEpoch> allUsed = ring.TakeUsed().Select(_view.Epochs.GetValueOrDefault).OfType<TokenEpoch>();
@@ -309,6 +312,7 @@ internal sealed class TokenEpochs(
         return isWritten;
     }
 
+    // Whether no member has reported the epoch's key, and it can no longer be expected to arrive.
     private bool IsKeyLost(TokenEpoch epoch)
     {
         bool isLate = passed.Look().Since(epoch.Used) > KeysArriveWithin || (state.Membership.IsAlone && !_held.Has(epoch));
@@ -345,7 +349,7 @@ internal sealed class TokenEpochs(
             {
                 foreach (string path in reliesOn)
                 {
-                    view.Version(path);
+                    view.Version(path); // makes the commit depend on the record
                 }
 
                 written = isDue();

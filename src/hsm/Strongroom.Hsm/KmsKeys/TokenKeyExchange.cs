@@ -14,7 +14,6 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
     private readonly HeldEpochs _held = new(state.Kms, keys);
     private EvpKey? _requestKey;
 
-    /// <summary>Returns the members that lack the key of an epoch.</summary>
     public IEnumerable<string> Lacking(ulong epoch) =>
         state.Membership.Members.Keys.Where(member => !state.Kms.HasKey(member, epoch)).Order(StringComparer.Ordinal);
 
@@ -25,7 +24,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
     /// <returns>Whether a step was taken.</returns>
     public async ValueTask<bool> FollowAsync(CancellationToken cancel)
     {
-        KeyHolder stored = state.Kms.Holders.GetValueOrDefault(hsm) ?? new KeyHolder(hsm, 0, default, default);
+        KeyHolder stored = state.Kms.Holders.GetValueOrDefault(hsm) ?? new(hsm, Newest: 0, Asks: default, Answer: default);
         // If the store has this HSM's request, look for the answer.
         if (!_held.HasNewest && _requestKey is { } requestKey && stored.Asks.Span.SequenceEqual(requestKey.ReadPoint()))
         {
@@ -44,7 +43,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
             wanted = new KeyHolder(hsm, _held.Newest, Asks: _requestKey.ReadPoint(), Answer: default);
         }
 
-        return !IsSame(stored, wanted) && await WriteAsync(wanted, _ => true, cancel);
+        return !IsSame(stored, wanted) && await WriteAsync(wanted, isDue: _ => true, cancel);
     }
 
     /// <summary>Sends the domain keys to one HSM that has asked for them. Returns whether it did.</summary>
@@ -77,6 +76,7 @@ internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView s
 
     private string Purpose(string receiver) => $"kms epochs of {cluster} for {receiver}";
 
+    // Stores the domain keys from another HSM's answer. Returns false if there is no answer yet.
     private bool TakeAnswer(EvpKey requestKey, ReadOnlyMemory<byte> answer)
     {
         if (answer.IsEmpty)

@@ -77,14 +77,14 @@ internal static class KmsRecords
     public static bool IsPartner(string path) => path.StartsWith(Partners, StringComparison.Ordinal);
 
     public static byte[] Write(EnrolledKmsServer server) =>
-        server.Rotated is not { } rotated
-            ? Write(Format, writer => writer.WriteByteString(server.Key.ToArray()))
-            : Write(
+        server.Rotated is { } rotated
+            ? Write(
                 FormatOfRotatedServers,
                 writer => writer.WriteByteString(server.Key.ToArray()),
                 writer => writer.WriteByteString(server.NextKey?.ToArray() ?? []),
                 writer => writer.WriteInt64(rotated.ToUnixTimeSeconds())
-            );
+            )
+            : Write(Format, writer => writer.WriteByteString(server.Key.ToArray()));
 
     public static byte[] Write(MetadataRotation rotation) =>
         Write(
@@ -176,6 +176,6 @@ internal static class KmsRecords
 
     private static DateTimeOffset? TimeIfSet(long seconds) => seconds > 0 ? Time(seconds) : null;
 
-    private static byte[] Write(int format, params Action<CborWriter>[] values) =>
-        RecordCbor.Write(1 + values.Length, format, writer => Array.ForEach(values, value => value(writer)));
+    private static byte[] Write(int format, params Action<CborWriter>[] fieldWriters) =>
+        RecordCbor.Write(1 + fieldWriters.Length, format, writer => Array.ForEach(fieldWriters, write => write(writer)));
 }

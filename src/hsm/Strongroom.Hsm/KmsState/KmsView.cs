@@ -16,7 +16,7 @@ internal sealed class KmsView
 
     public MetadataRotation Rotation => _rotation;
 
-    /// <summary>The epoch whose metadata key must encrypt the KMS's records.</summary>
+    /// <summary>The epoch whose metadata key must encrypt the KMS's records; 1 before the first rotation.</summary>
     public ulong MetadataEpoch => Rotation is { Wanted: 0, Reached: 0 } ? 1 : SealingEpoch;
 
     /// <summary>Secrets that are in the store, by epoch; see <see cref="KmsSecret.Epoch"/>.</summary>
@@ -58,8 +58,7 @@ internal sealed class KmsView
     /// <summary>Returns the server that has this instance key, or has it as its next one.</summary>
     public EnrolledKmsServer? ServerWith(InstanceKey key) => _serversByKey.GetValueOrDefault(key);
 
-    /// <summary>Adds a record that <see cref="KmsRecords.Read"/> has decoded.</summary>
-    /// <returns>False if it is a record of another type.</returns>
+    /// <summary>Adds a record from <see cref="KmsRecords.Read"/>. Returns false if it is not a KMS record.</summary>
     public bool TryPut(object? record)
     {
         switch (record)
@@ -103,7 +102,7 @@ internal sealed class KmsView
                 return false;
         }
 
-        UpdateEpochs();
+        UpdateEpochs(); // Renewals, partners and deletions return early, and don't trigger work on epochs.
         return true;
     }
 
@@ -155,8 +154,8 @@ internal sealed class KmsView
     private void UpdateEpochs()
     {
         Volatile.Write(ref _newestInStore, Secrets.Keys.DefaultIfEmpty().Max());
-        var begun = Epochs.Values.Where(epoch => epoch.Begun is not null).Select(epoch => epoch.Number);
-        Volatile.Write(ref _sealing, begun.Concat(Secrets.Keys).DefaultIfEmpty().Max());
+        var begunEpochs = Epochs.Values.Where(epoch => epoch.Begun is not null).Select(epoch => epoch.Number);
+        Volatile.Write(ref _sealing, begunEpochs.Concat(Secrets.Keys).DefaultIfEmpty().Max());
         Changed();
     }
 }

@@ -10,5 +10,5 @@ namespace Strongroom.Hsm.KmsState;
 /// <param name="Scheduled">When the interval was set.</param>
 public sealed record MetadataRotation(ulong Wanted, ulong Reached, int Days, DateTimeOffset Scheduled)
 {
-    internal static MetadataRotation None { get; } = new(0, 0, 0, DateTimeOffset.UnixEpoch);
+    internal static MetadataRotation None { get; } = new(Wanted: 0, Reached: 0, Days: 0, DateTimeOffset.UnixEpoch);
 }

@@ -41,7 +41,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
             Outcome<(HsmObject Object, Standing Standing)> visible = ring.See(handle, caller);
             if (!visible.IsOk)
             {
-                continue;
+                continue; // destroyed, or not visible to the caller
             }
 
             (HsmObject item, Standing standing) = visible.Value;
@@ -84,7 +84,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
     {
         if ((ulong)type == Pkcs11.Cka.SrOwned) // a vendor attribute: whether the caller owns the object
         {
-            return new(type, Rv.Ok, new[] { standing == Standing.Owner ? (byte)1 : (byte)0 }, Nested: null);
+            return new(type, Rv.Ok, new[] { Convert.ToByte(standing == Standing.Owner) }, Nested: null);
         }
 
         bool isHidden = standing == Standing.Admin && !item.IsKey && !NamingAttributes.Contains(type);

@@ -21,9 +21,10 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
         limit = Math.Clamp(limit, 1, ClusterLimits.MaxSearchPage);
         Login? login = logins.Current(caller);
         var search = new Search(caller, login, query, item => IsShown(item, keyTypes) && OpenAttributes.Match(item, query));
-        List<ObjectHandle> found = HasOwnNamesake(search) ? FindOwnFirst(search, after, limit + 1) : Find(search, after, limit + 1);
-        bool more = found.Count > limit;
-        return new FindPage(more ? found.GetRange(0, limit) : found, more);
+        int wanted = limit + 1; // One more match shows whether another page follows.
+        List<ObjectHandle> found = HasOwnNamesake(search) ? FindOwnFirst(search, after, wanted) : Find(search, after, wanted);
+        bool hasMore = found.Count > limit;
+        return new FindPage(hasMore ? found.GetRange(0, limit) : found, hasMore);
     }
 
     /// <summary>Returns the first matching objects, ordered by handle.</summary>
@@ -76,19 +77,20 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
 
     private static bool IsShown(HsmObject item, KeyType[]? keyTypes) => keyTypes is null || item.KeyType is not { } type || keyTypes.Contains(type);
 
+    // Adds up to `limit` matches to `found`. Reads the index in batches, until a batch is not full.
     private static void Collect(ObjectIndex index, Search search, ObjectHandle after, int limit, List<ObjectHandle> found, Func<ObjectHandle, HsmObject?> find)
     {
         Span<ObjectHandle> candidates = stackalloc ObjectHandle[256];
-        int left = limit;
-        while (left > 0)
+        int stillWanted = limit;
+        while (stillWanted > 0)
         {
             int count = index.Next(search.Narrow, after, candidates);
             foreach (ObjectHandle handle in candidates[..count])
             {
-                if (left > 0 && find(handle) is { } item && search.Matches(item))
+                if (stillWanted > 0 && find(handle) is { } item && search.Matches(item))
                 {
                     found.Add(handle);
-                    left--;
+                    stillWanted--;
                 }
             }
 

@@ -18,28 +18,28 @@ internal sealed class KeySearch(Finder finder, AttributeReader reader)
         limit = Math.Clamp(limit, 0, ClusterLimits.MaxSearchPage);
         int needed = count ? int.MaxValue : (int)Math.Min((long)skip + limit + 1, int.MaxValue); // 1 to look ahead
         ObjectHandle start = count ? ObjectHandle.None : after;
-        List<ObjectHandle> found = finder.Find(caller, query.Necessary, query.Matches, start, needed);
+        List<ObjectHandle> matches = finder.Find(caller, query.Necessary, query.Matches, start, needed);
         int first = 0;
         if (count && after != ObjectHandle.None) // counting has also found the matches of earlier pages
         {
-            int place = found.BinarySearch(after);
-            first = place >= 0 ? place + 1 : ~place;
+            int position = matches.BinarySearch(after);
+            first = position >= 0 ? position + 1 : ~position;
         }
 
-        int next = (int)Math.Min((long)first + skip, found.Count); // index of the next match to read
+        int next = (int)Math.Min((long)first + skip, matches.Count); // index of the next match to read
         var keys = new List<(ObjectHandle, AttributeReading[])>();
-        for (int bytes = 0; next < found.Count && keys.Count < limit && bytes < MaxBytes; next++)
+        for (int bytes = 0; next < matches.Count && keys.Count < limit && bytes < MaxBytes; next++)
         {
             // Keys that were destroyed meanwhile are skipped.
-            Outcome<AttributeReading[]> read = reader.Read(caller, found[next], types);
+            Outcome<AttributeReading[]> read = reader.Read(caller, matches[next], types);
             if (read.IsOk)
             {
-                keys.Add((found[next], read.Value));
+                keys.Add((matches[next], read.Value));
                 bytes += read.Value.Sum(reading => reading.Size);
             }
         }
 
-        bool hasMore = next < found.Count;
-        return new KeySearchPage(count ? found.Count : 0, keys, hasMore);
+        bool hasMore = next < matches.Count;
+        return new KeySearchPage(count ? matches.Count : 0, keys, hasMore);
     }
 }

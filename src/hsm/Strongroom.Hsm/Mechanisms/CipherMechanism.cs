@@ -26,8 +26,7 @@ public abstract class CipherMechanism(ulong number, string name) : Mechanism(num
     /// <summary>Encrypts a whole input, whose length was checked.</summary>
     protected abstract DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output);
 
-    /// <summary>Decrypts a whole input, whose length was checked.</summary>
-    /// <param name="output">Must be 32 bytes longer than the input.</param>
+    /// <summary>Decrypts a whole input, whose length was checked. The output buffer must be 32 bytes longer.</summary>
     /// <param name="written">Length of the plaintext, in bytes.</param>
     protected abstract bool TryDecrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, Span<byte> output, out int written);
 

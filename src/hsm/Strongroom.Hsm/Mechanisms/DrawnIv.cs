@@ -1,9 +1,7 @@
 namespace Strongroom.Hsm.Mechanisms;
 
-/// <summary>
-/// The IV that the HSM generated for an operation. The client writes it into the caller's parameter. Absent if the caller's own IV was
-/// used.
-/// </summary>
+/// <summary>The IV that the HSM generated for an operation. The client writes it into the caller's parameter.</summary>
+/// <param name="Bytes">Null if the caller's own IV was used.</param>
 public readonly record struct DrawnIv(ReadOnlyMemory<byte>? Bytes)
 {
     public static DrawnIv None => default;

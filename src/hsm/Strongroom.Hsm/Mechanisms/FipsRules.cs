@@ -29,7 +29,6 @@ internal static class FipsRules
 
     private delegate bool Breach(Use use, MechanismCall call, KeyMaterial key, ReadOnlySpan<byte> data);
 
-    /// <summary>The mechanisms that have a rule.</summary>
     public static IEnumerable<ulong> Mechanisms => All.Select(rule => rule.Mechanism);
 
     /// <summary>Returns why the use is not approved, or null.</summary>
@@ -38,7 +37,8 @@ internal static class FipsRules
     {
         foreach (Rule rule in All)
         {
-            if (rule.Mechanism == call.Number && (rule.IsOfProvider || !onlyOfProvider) && rule.IsBroken(use, call, key, data))
+            bool isEnforced = rule.IsOfProvider || !onlyOfProvider;
+            if (rule.Mechanism == call.Number && isEnforced && rule.IsBroken(use, call, key, data))
             {
                 return rule.Refusal;
             }

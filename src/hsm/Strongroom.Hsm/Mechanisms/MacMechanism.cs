@@ -59,9 +59,9 @@ public abstract class MacMechanism(ulong number, string name) : Mechanism(number
 
     private static Outcome SignOrVerify(Use use, MacStream mac, int size, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
     {
-        Span<byte> whole = stackalloc byte[MaxCodeLength];
-        mac.Finish(whole);
-        var code = whole[..size];
+        Span<byte> fullMac = stackalloc byte[MaxCodeLength];
+        mac.Finish(fullMac);
+        var code = fullMac[..size];
         if (use == Use.Sign)
         {
             output.Write(code);

@@ -6,7 +6,7 @@ namespace Strongroom.Hsm.Mechanisms;
 /// <summary>
 /// The operations of a mechanism. The public methods first check use, FIPS mode, parameter and key, and then call the protected method for
 /// the same operation. So no subclass can forget these checks.
-/// The Policy classes have already decided whether the caller may use the key. This class knows neither users nor attributes.
+/// KeyRing has already decided whether the caller may use the key. This class knows neither users nor attributes.
 /// </summary>
 public abstract class Mechanism(ulong number, string name) : MechanismDescription(number, name)
 {
@@ -165,13 +165,13 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
             return accepted.Cause;
         }
 
-        var wanted = target.LengthOr(NaturalLength(call, baseKey), mode);
-        if (!wanted.IsOk)
+        var length = target.LengthOr(NaturalLength(call, baseKey), mode);
+        if (!length.IsOk)
         {
-            return wanted.Cause;
+            return length.Cause;
         }
 
-        var derived = DeriveChecked(call, baseKey, wanted.Value);
+        var derived = DeriveChecked(call, baseKey, length.Value);
         return derived.IsOk ? new SecretKey(target.Type, derived.Value) : derived.Cause;
     }
 
@@ -206,7 +206,7 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
     protected virtual Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) => Outcome.Ok;
 
     /// <summary>Returns the output's length, by default that of the input. Called after all checks.</summary>
-    protected virtual OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(0, 0, 1, 0);
+    protected virtual OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(Fixed: 0, Add: 0, Block: 1, MaxInput: 0);
 
     protected virtual Outcome<DrawnIv> PerformChecked(
         Use use,
@@ -273,9 +273,9 @@ public abstract class Mechanism(ulong number, string name) : MechanismDescriptio
             return accepted.Cause;
         }
 
-        var natural = NaturalLength(call, key);
-        var wanted = target.LengthOr(natural, mode);
-        return wanted.IsOk && wanted.Value > natural ? KeyRefusals.LengthInvalid.On(AttributeType.ValueLen) : wanted;
+        var secretLength = NaturalLength(call, key);
+        var keyLength = target.LengthOr(secretLength, mode);
+        return keyLength.IsOk && keyLength.Value > secretLength ? KeyRefusals.LengthInvalid.On(AttributeType.ValueLen) : keyLength;
     }
 
     private Outcome CheckGeneration(in MechanismCall call, MechanismFlags flag, ClusterMode mode)

@@ -13,7 +13,6 @@ public abstract class MechanismDescription(ulong number, string name)
 
     public abstract KeySizes KeySizes { get; }
 
-    /// <summary>Whether a cluster in FIPS mode may use it.</summary>
     public virtual FipsApproval Approval => FipsApproval.Full;
 
     public virtual ParameterShape Shape => ParameterShape.None;
@@ -21,7 +20,6 @@ public abstract class MechanismDescription(ulong number, string name)
     /// <summary>Whether <see cref="Mechanism.Begin"/> is supported.</summary>
     public virtual bool Multipart => false;
 
-    /// <summary>The data for C_GetMechanismInfo.</summary>
     public MechanismDetail Detail =>
         new(Number, (ulong)KeySizes.Min, (ulong)KeySizes.Max, (ulong)(Flags | MessageFlags | MechanismFlags.Hardware), Shape, Multipart);
 
@@ -90,9 +88,7 @@ public abstract class MechanismDescription(ulong number, string name)
     /// <summary>Whether the caller can compute the generated key. Such a key has the history of an imported one.</summary>
     public virtual bool GeneratesFromPassword => false;
 
-    /// <summary>
-    /// Whether wrapped keys stay secret from a caller who may wrap and unwrap any number of times, with any IVs and with changed bytes.
-    /// </summary>
+    /// <summary>Whether wrapped keys stay secret despite unlimited wraps and unwraps with any IVs and bytes.</summary>
     public virtual bool HidesWrappedKeys => false;
 
     /// <summary>

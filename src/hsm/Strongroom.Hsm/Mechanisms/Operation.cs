@@ -15,16 +15,14 @@ public abstract class Operation(DrawnIv drawnIv = default) : IDisposable
     /// <summary>After <see cref="Finish"/>: whether only the first pass has ended. Then all input must be sent again to get the output.</summary>
     public virtual bool GoesOn => false;
 
-    /// <summary>Processes the next part.</summary>
-    /// <param name="output">Receives the output that is already available.</param>
+    /// <summary>Processes the next part, and writes the output that is already available.</summary>
     public abstract Outcome Update(ReadOnlySpan<byte> data, IBufferWriter<byte> output);
 
     /// <summary>C_DigestKey: processes the value of a key as the next part.</summary>
     public virtual Outcome Update(KeyMaterial key) => MechanismRefusals.KeyIndigestible;
 
-    /// <summary>Ends the operation.</summary>
+    /// <summary>Ends the operation, and writes the rest of the output, the signature or the digest.</summary>
     /// <param name="signature">The signature to verify; else empty.</param>
-    /// <param name="output">Receives the rest of the output, the signature or the digest.</param>
     public abstract Outcome Finish(ReadOnlySpan<byte> signature, IBufferWriter<byte> output);
 
     public abstract void Dispose();

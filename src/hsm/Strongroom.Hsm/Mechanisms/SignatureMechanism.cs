@@ -20,7 +20,6 @@ public abstract class SignatureMechanism(ulong number, string name) : Mechanism(
 
     protected abstract KeyType KeyType { get; }
 
-    /// <summary>Flags in addition to sign and verify.</summary>
     protected virtual MechanismFlags MoreFlags => MechanismFlags.None;
 
     protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>

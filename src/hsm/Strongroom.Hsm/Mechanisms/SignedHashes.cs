@@ -60,11 +60,11 @@ internal static class SignedHashes
         }
 
         number.CopyTo(message[^number.Length..]);
-        foreach (int size in (ReadOnlySpan<int>)[32, 48, 64, 28]) // the sizes of the approved hashes
+        foreach (int hashSize in (ReadOnlySpan<int>)[32, 48, 64, 28]) // the sizes of the approved hashes
         {
-            foreach (DigestAlgorithm mask in Approved)
+            foreach (DigestAlgorithm mgfHash in Approved)
             {
-                if (HasPssPadding(message, size, mask))
+                if (HasPssPadding(message, hashSize, mgfHash))
                 {
                     return true;
                 }
@@ -95,26 +95,26 @@ internal static class SignedHashes
 
     // Whether a message looks like EMSA-PSS (RFC 8017 9.1.1). Its data block begins with zeros, so the message must
     // begin with the MGF1 mask of its hash. A salt is at most as long as the hash (FIPS 186-5, 5.4).
-    private static bool HasPssPadding(ReadOnlySpan<byte> message, int hashSize, DigestAlgorithm mask)
+    private static bool HasPssPadding(ReadOnlySpan<byte> message, int hashSize, DigestAlgorithm mgfHash)
     {
-        int zeros = message.Length - (2 * hashSize) - 2;
-        if (zeros < mask.Size)
+        int leadingZeros = message.Length - (2 * hashSize) - 2;
+        if (leadingZeros < mgfHash.Size)
         {
             return false;
         }
 
         Span<byte> seed = stackalloc byte[hashSize + sizeof(int)];
-        Span<byte> block = stackalloc byte[mask.Size];
+        Span<byte> block = stackalloc byte[mgfHash.Size];
         message[^(hashSize + 1)..^1].CopyTo(seed);
-        for (int at = 0; at < zeros; at += mask.Size)
+        for (int offset = 0; offset < leadingZeros; offset += mgfHash.Size)
         {
-            BinaryPrimitives.WriteInt32BigEndian(seed[hashSize..], at / mask.Size);
-            Digest.Compute(mask, seed, block);
+            BinaryPrimitives.WriteInt32BigEndian(seed[hashSize..], offset / mgfHash.Size);
+            Digest.Compute(mgfHash, seed, block);
 
             // The first byte is left out, because its leading bits are cleared.
-            int from = at == 0 ? 1 : 0;
-            int to = Math.Min(mask.Size, zeros - at);
-            if (!block[from..to].SequenceEqual(message[(at + from)..(at + to)]))
+            int from = offset == 0 ? 1 : 0;
+            int to = Math.Min(mgfHash.Size, leadingZeros - offset);
+            if (!block[from..to].SequenceEqual(message[(offset + from)..(offset + to)]))
             {
                 return false;
             }

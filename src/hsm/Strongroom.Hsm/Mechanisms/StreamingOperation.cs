@@ -7,17 +7,15 @@ namespace Strongroom.Hsm.Mechanisms;
 internal sealed class StreamingOperation(CipherStream cipher, bool encrypts, int blockSize, ulong limit = ulong.MaxValue) : Operation
 {
     private const int Block = 16;
-    private ulong _bytesLeft = limit;
     private ulong _bytesTaken;
 
     public override Outcome Update(ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
-        if ((ulong)data.Length > _bytesLeft)
+        if ((ulong)data.Length > limit - _bytesTaken)
         {
             return encrypts ? MechanismRefusals.DataLength : MechanismRefusals.EncryptedDataLength;
         }
 
-        _bytesLeft -= (ulong)data.Length;
         _bytesTaken += (ulong)data.Length;
         output.Advance(cipher.Update(data, output.Take(cipher.OutputBound(data.Length))));
         return Outcome.Ok;

@@ -2,10 +2,7 @@ using Strongroom.Store;
 
 namespace Strongroom.Hsm.Membership;
 
-/// <summary>
-/// The record of the cluster's certificate: <c>[1, encrypted private key, certificate (PEM), customer's CA (PEM)]</c> under
-/// <c>certificate</c>.
-/// </summary>
+/// <summary>The certificate's record: <c>[1, encrypted private key, certificate PEM, customer's CA PEM]</c>.</summary>
 internal static class CertificateRecord
 {
     public const string Path = "certificate";

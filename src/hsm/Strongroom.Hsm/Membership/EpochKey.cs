@@ -17,18 +17,18 @@ public sealed record EpochKey(ulong Epoch, string DrawnBy, bool EndsTickets, IRe
     /// <summary>The signature of the member that generated the key, over <see cref="Statement"/>, by its hardware identity.</summary>
     public ReadOnlyMemory<byte> Signature { get; init; }
 
+    /// <summary>Returns the bytes that <see cref="Signature"/> covers.</summary>
     public byte[] Statement(string cluster)
     {
         var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(Fields - 1); // all fields except the signature
         WriteFields(writer);
-        writer.WriteEndArray();
         return [.. "strongroom epoch v1\0"u8, .. System.Text.Encoding.ASCII.GetBytes(cluster + "\0"), .. writer.Encode()];
     }
 
-    // The fields are: epoch, member that generated the key, whether tickets become invalid, and the id and envelope of each HSM.
+    // Writes all fields except the signature, as one CBOR array.
     internal void WriteFields(CborWriter writer)
     {
+        writer.WriteStartArray(Fields - 1);
         writer.WriteUInt64(Epoch);
         writer.WriteTextString(DrawnBy);
         writer.WriteBoolean(EndsTickets);
@@ -39,6 +39,7 @@ public sealed record EpochKey(ulong Epoch, string DrawnBy, bool EndsTickets, IRe
             writer.WriteByteString(envelope.Span);
         }
 
+        writer.WriteEndArray();
         writer.WriteEndArray();
     }
 }

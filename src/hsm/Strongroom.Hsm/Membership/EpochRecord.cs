@@ -23,9 +23,7 @@ internal static class EpochRecord
 
     public static byte[] Write(EpochKey key) => RecordCbor.Write(3, Format, writer =>
         {
-            writer.WriteStartArray(EpochKey.Fields - 1); // all fields except the signature
             key.WriteFields(writer);
-            writer.WriteEndArray();
             writer.WriteByteString(key.Signature.Span);
         });
 

@@ -24,8 +24,8 @@ internal static class EpochStart
         CancellationToken cancel
     )
     {
-        CommitResult<bool> begun = await committer.CommitAsync(view => Propose(view.Position.Epoch), cancel);
-        if (begun.Status == ChangeStatus.Unknown)
+        CommitResult<bool> result = await committer.CommitAsync(view => Propose(view.Position.Epoch), cancel);
+        if (result.Status == ChangeStatus.Unknown)
         {
             throw new StoreAwayException("The store did not confirm that the new epoch has started");
         }
@@ -49,8 +49,8 @@ internal static class EpochStart
         var puts = changed.Select(member => Change.Put(MemberRecord.PathOf(member.Hsm), MemberRecord.Write(member)));
         var removed = stored.Members.Keys.Except(members.Select(member => member.Hsm));
         var deletes = removed.Select(hsm => Change.Delete(MemberRecord.PathOf(hsm)));
-        var underEpoch = puts.Select(put => put with { Epoch = epoch });
-        return [.. underEpoch, .. FormRecord.Raise(members, stored.WrittenForm), .. deletes];
+        var putsUnderEpoch = puts.Select(put => put with { Epoch = epoch });
+        return [.. putsUnderEpoch, .. FormRecord.Raise(members, stored.WrittenForm), .. deletes];
     }
 
     private static bool IsStored(MembershipView stored, Member member) =>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Strongroom.Store;
 using Strongroom.Store.Commits;
 
@@ -20,8 +19,8 @@ internal sealed record FormRecord(int Form)
     /// <summary>Returns the change that raises the written format to what all members can read, if that is higher.</summary>
     public static Change[] Raise(IEnumerable<Member> members, int written)
     {
-        int common = members.Min(member => member.RecordForm);
-        int form = common == OnDemand ? OnDemand - 1 : common; // only Demand switches to the format OnDemand
+        int readableByAll = members.Min(member => member.RecordForm);
+        int form = readableByAll == OnDemand ? OnDemand - 1 : readableByAll; // OnDemand is set only when needed
         return form > written ? [Change.Put(Path, new FormRecord(form).Write())] : [];
     }
 
@@ -45,13 +44,13 @@ internal sealed record FormRecord(int Form)
     public static FormRecord Read(ReadOnlyMemory<byte> content) => RecordCbor.Read(Path, content, 2, Format, reader =>
         {
             int form = reader.ReadInt32();
-            return form <= Member.NewestForm
-                ? new FormRecord(form)
-                : throw new StoreException(
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"this HSM's program is too old: it can read record formats up to {Member.NewestForm}, but the cluster writes format {form} since all HSMs were upgraded. Install the version of the other HSMs, and start this HSM again"
-                    )
-                );
+            if (form <= Member.NewestForm)
+            {
+                return new FormRecord(form);
+            }
+
+            throw new StoreException(
+                $"this HSM's program is too old: it can read record formats up to {Member.NewestForm}, but the cluster writes format {form} since all HSMs were upgraded. Install the version of the other HSMs, and start this HSM again"
+            );
         });
 }

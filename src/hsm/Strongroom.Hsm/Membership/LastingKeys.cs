@@ -31,7 +31,7 @@ internal sealed class LastingKeys(ClusterKeys keys, MembershipView membership)
         return SecretBuffer.CopyOf(PartOf(all, purpose));
     }
 
-    /// <summary>Returns the stored rotation record, or the first one.</summary>
+    /// <summary>Returns the stored rotation record, or builds the first one, which contains these subkeys.</summary>
     public RotationRecord RecordOrFirst(DateTimeOffset now)
     {
         if (membership.Rotation is { } stored)
@@ -47,7 +47,7 @@ internal sealed class LastingKeys(ClusterKeys keys, MembershipView membership)
         }
 
         using var sealer = new Sealer(keys, SealingPurpose);
-        return new RotationRecord(sealer.Seal(RotationRecord.Path, 0, all.Span), keys.CurrentEpoch, now);
+        return new RotationRecord(sealer.Seal(RotationRecord.Path, version: 0, all.Span), keys.CurrentEpoch, now);
     }
 
     private static Span<byte> PartOf(SecretBuffer all, string purpose) =>

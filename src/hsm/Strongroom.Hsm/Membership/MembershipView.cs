@@ -3,10 +3,8 @@ using System.Collections.Immutable;
 
 namespace Strongroom.Hsm.Membership;
 
-/// <summary>
-/// The cluster's HSMs, its certificate and its cluster keys, in memory. Changed only by the thread that applies commits, read by every
-/// thread.
-/// </summary>
+/// <summary>The cluster's HSMs, its certificate and its cluster keys, in memory.</summary>
+/// <remarks>Changed only by the thread that applies commits, read by every thread.</remarks>
 internal sealed class MembershipView
 {
     private readonly ConcurrentDictionary<string, WithdrawnRecord> _withdrawn = new(StringComparer.Ordinal);
@@ -55,18 +53,15 @@ internal sealed class MembershipView
     /// <summary>HSMs that were removed from the cluster without proof that they were erased.</summary>
     public IEnumerable<WithdrawnRecord> Unerased => Removed.Where(withdrawn => !withdrawn.IsErased);
 
-    /// <summary>All HSMs that were removed from the cluster.</summary>
+    /// <summary>The HSMs whose removal is recorded, and which are no longer members.</summary>
     public IEnumerable<WithdrawnRecord> Removed =>
         _withdrawn.Values.Where(withdrawn => !Members.Values.Any(member => WithdrawnRecord.PathOf(member.IdentityKey) == withdrawn.Path));
 
-    /// <summary>
-    /// Whether a member may destroy its keys at any time, because the record of its removal already exists. HSMs that stay must not rely on
-    /// it.
-    /// </summary>
+    /// <summary>Whether a member's removal is recorded. It may destroy its keys any time: don't rely on it.</summary>
     public bool IsLeaving(Member member) => IsWithdrawn(member.IdentityKey);
 
     /// <summary>The newest epoch whose key an HSM has stored. Every HSM has the first one.</summary>
-    public ulong ConfirmedEpochOf(string hsm) => Rotation?.Holders.GetValueOrDefault(hsm, 1UL) ?? 1;
+    public ulong ConfirmedEpochOf(string hsm) => Rotation?.Holders.GetValueOrDefault(hsm, defaultValue: 1UL) ?? 1;
 
     public bool CanAllRead(int form) => !Members.IsEmpty && Members.Values.All(member => member.RecordForm >= form);
 
@@ -74,8 +69,7 @@ internal sealed class MembershipView
 
     public bool IsWithdrawn(ReadOnlyMemory<byte> identityKey) => _withdrawn.ContainsKey(WithdrawnRecord.PathOf(identityKey));
 
-    /// <summary>Adds a decoded record.</summary>
-    /// <returns>False if it is of another type.</returns>
+    /// <summary>Adds a decoded record. Returns false if it is not a membership record.</summary>
     public bool TryPut(object? record)
     {
         switch (record)
@@ -111,7 +105,7 @@ internal sealed class MembershipView
                 return false;
         }
 
-        Changed?.Invoke();
+        Changed?.Invoke(); // Only members and the certificate get here.
         return true;
     }
 

@@ -93,13 +93,13 @@ internal sealed record RotationRecord(ReadOnlyMemory<byte> Lasting, ulong Epoch,
 
     private static DateTimeOffset ReadTime(CborReader reader) => DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64());
 
-    private static List<T> ReadList<T>(CborReader reader, Func<T> read)
+    private static List<T> ReadList<T>(CborReader reader, Func<T> readItem)
     {
         var items = new List<T>();
         reader.ReadStartArray();
         while (reader.PeekState() != CborReaderState.EndArray)
         {
-            items.Add(read());
+            items.Add(readItem());
         }
 
         reader.ReadEndArray();

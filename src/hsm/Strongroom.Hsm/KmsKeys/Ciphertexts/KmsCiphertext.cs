@@ -36,11 +36,11 @@ internal static class KmsCiphertext
     /// <summary>Decrypts a ciphertext. Returns null if it was made with another key or another context.</summary>
     public static SecretBuffer? Open(KeyToken token, ReadOnlySpan<byte> context, ReadOnlySpan<byte> sealedData)
     {
-        Span<byte> name = stackalloc byte[SaltAt];
-        WriteName(token, name);
+        Span<byte> header = stackalloc byte[SaltAt];
+        WriteName(token, header);
 
         // The material id is not compared, because other clusters have other ids for the same material. The tag authenticates it.
-        if (sealedData.Length < Overhead || !sealedData.StartsWith(name[..MaterialAt]))
+        if (sealedData.Length < Overhead || !sealedData.StartsWith(header[..MaterialAt]))
         {
             return null;
         }

@@ -39,7 +39,7 @@ public sealed class AesCcm() : CipherMechanism(Ckm.AesCcm, "CKM_AES_CCM")
             return refused;
         }
 
-        return call.Length is { } length && FitsBesideNonce(length, nonceLength) ? Outcome.Ok : MechanismRefusals.CcmLength;
+        return call.Length is { } dataLength && FitsBesideNonce(dataLength, nonceLength) ? Outcome.Ok : MechanismRefusals.CcmLength;
     }
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
@@ -54,10 +54,10 @@ public sealed class AesCcm() : CipherMechanism(Ckm.AesCcm, "CKM_AES_CCM")
     protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
         var length = data.Length + TagSize(call);
-        DrawnIv drawn = MessageIv.DrawIfAsked(call);
-        Ccm.Seal(key.Value, (drawn.Bytes ?? call.Iv!.Value).Span, call.Aad.GetValueOrDefault().Span, data, output.Take(length));
+        DrawnIv generatedIv = MessageIv.DrawIfAsked(call);
+        Ccm.Seal(key.Value, (generatedIv.Bytes ?? call.Iv!.Value).Span, call.Aad.GetValueOrDefault().Span, data, output.Take(length));
         output.Advance(length);
-        return drawn;
+        return generatedIv;
     }
 
     protected override bool TryDecrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, Span<byte> output, out int written)

@@ -62,7 +62,8 @@ public sealed class AesCtr() : CipherMechanism(Ckm.AesCtr, "CKM_AES_CTR")
         }
 
         var counterValues = UInt128.One << bits;
-        var blocksLeft = counterValues - (BinaryPrimitives.ReadUInt128BigEndian(call.Iv!.Value.Span) & (counterValues - 1));
+        var firstCounter = BinaryPrimitives.ReadUInt128BigEndian(call.Iv!.Value.Span) & (counterValues - 1);
+        var blocksLeft = counterValues - firstCounter;
         return blocksLeft > ulong.MaxValue / Block ? ulong.MaxValue : (ulong)blocksLeft * Block;
     }
 }

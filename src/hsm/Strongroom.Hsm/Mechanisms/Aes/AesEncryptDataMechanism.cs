@@ -33,7 +33,8 @@ public sealed class AesEncryptDataMechanism(ulong number, string name, CipherAlg
             return MechanismRefusals.IvLength;
         }
 
-        if (call.Aad is not { IsEmpty: false } data)
+        var data = call.Aad.GetValueOrDefault(); // Aad carries the data to encrypt
+        if (data.IsEmpty)
         {
             return MechanismRefusals.ParameterShape;
         }

@@ -35,12 +35,13 @@ public sealed class AesGcm() : CipherMechanism(Ckm.AesGcm, "CKM_AES_GCM")
         }
 
         var iv = call.Iv.GetValueOrDefault().Span;
-        if (MessageIv.IsNamed(call) && use is Use.Encrypt or Use.Wrap)
+        bool encrypts = use is Use.Encrypt or Use.Wrap;
+        if (encrypts && MessageIv.IsNamed(call))
         {
             return CheckGeneratedIv(call, mode, iv.Length);
         }
 
-        if (mode == ClusterMode.Fips && use is (Use.Encrypt or Use.Wrap))
+        if (encrypts && mode == ClusterMode.Fips)
         {
             return AsksForIv(iv) ? Outcome.Ok : MechanismRefusals.IvGiven; // only the HSM may choose the IV
         }
@@ -70,15 +71,18 @@ public sealed class AesGcm() : CipherMechanism(Ckm.AesGcm, "CKM_AES_GCM")
 
     protected override Outcome<Operation> BeginChecked(Use use, in MechanismCall call, KeyMaterial? key, ClusterMode mode)
     {
-        var value = ((SecretKey)key!).Value;
+        var aesKey = (SecretKey)key!;
         if (use == Use.Decrypt)
         {
+            // Copies the parameter, because the request's memory is freed before the operation ends.
             var copy = call with { Iv = call.Iv!.Value.ToArray(), Aad = call.Aad.GetValueOrDefault().ToArray() };
-            return new GcmDecryption((SecretKey)key, copy.Iv, copy.Aad!.Value, TagSize(call), WholeInputWork(use, copy, mode));
+            return new GcmDecryption(aesKey, copy.Iv, copy.Aad!.Value, TagSize(call), WholeInputWork(use, copy, mode));
         }
 
-        var drawn = DrawIvIfAsked(call);
-        return new GcmEncryption(new AeadSealStream(value, (drawn.Bytes ?? call.Iv!.Value).Span, call.Aad.GetValueOrDefault().Span), TagSize(call), drawn, []);
+        var generatedIv = DrawIvIfAsked(call);
+        var iv = generatedIv.Bytes ?? call.Iv!.Value;
+        var cipher = new AeadSealStream(aesKey.Value, iv.Span, call.Aad.GetValueOrDefault().Span);
+        return new GcmEncryption(cipher, TagSize(call), generatedIv, prefix: []);
     }
 
     private static Outcome CheckGeneratedIv(in MechanismCall call, ClusterMode mode, int ivLength)

@@ -14,7 +14,9 @@ public sealed class AesKeyWrapPad(ulong number, string name) : AesKeyWrapMechani
     protected override bool IsPlaintextLengthValid(in MechanismCall call, int length) => length is >= HalfBlock and <= MaxPlaintext;
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
-        use is Use.Encrypt or Use.Wrap ? new OutputLength(0, HalfBlock + 1, HalfBlock, MaxPlaintext) : base.LengthOf(use, call, key);
+        use is Use.Encrypt or Use.Wrap
+            ? new OutputLength(Fixed: 0, Add: HalfBlock + 1, Block: HalfBlock, MaxInput: MaxPlaintext)
+            : base.LengthOf(use, call, key);
 
     protected override DrawnIv Encrypt(in MechanismCall call, SecretKey key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {

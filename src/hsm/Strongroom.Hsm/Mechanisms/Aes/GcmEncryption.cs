@@ -6,7 +6,7 @@ namespace Strongroom.Hsm.Mechanisms.Aes;
 /// <param name="cipher">Already started.</param>
 /// <param name="tagSize">In bytes.</param>
 /// <param name="drawn">The generated IV that is returned together with the ciphertext, if any.</param>
-/// <param name="prefix">Output before the ciphertext.</param>
+/// <param name="prefix">Bytes to write once, before the ciphertext.</param>
 internal sealed class GcmEncryption(AeadSealStream cipher, int tagSize, DrawnIv drawn, byte[] prefix) : Operation(drawn)
 {
     private byte[] _prefix = prefix;

@@ -24,8 +24,7 @@ internal sealed class GcmPass(ReadOnlySpan<byte> key, byte[]? iv, byte[] associa
 
     public bool IsOver { get; private set; }
 
-    /// <summary>Processes the next part.</summary>
-    /// <returns>False if the second pass gets other data than the first one.</returns>
+    /// <summary>Processes the next part. Returns false if the second pass gets other data than the first.</summary>
     public bool Take(ReadOnlySpan<byte> data, IBufferWriter<byte> output)
     {
         var ivPart = Math.Min(_iv.Length - _ivCount, data.Length); // the input may begin with the IV
@@ -53,8 +52,7 @@ internal sealed class GcmPass(ReadOnlySpan<byte> key, byte[]? iv, byte[] associa
         return true;
     }
 
-    /// <summary>Ends the pass.</summary>
-    /// <returns>In the first pass: whether the tag is correct. In the second pass: whether all data was the same.</returns>
+    /// <summary>Returns whether the tag is correct (first pass) or all data was the same (second pass).</summary>
     public bool Finish(IBufferWriter<byte> output)
     {
         IsOver = true;
@@ -87,7 +85,7 @@ internal sealed class GcmPass(ReadOnlySpan<byte> key, byte[]? iv, byte[] associa
         var piece = _buffer.AsSpan(0, length);
         Span<byte> digest = stackalloc byte[DigestAlgorithm.Sha256.Size];
         Digest.Compute(DigestAlgorithm.Sha256, piece, digest);
-        var number = _pieces++;
+        var pieceIndex = _pieces++;
         if (first is null)
         {
             _digests.Write(digest);
@@ -95,11 +93,11 @@ internal sealed class GcmPass(ReadOnlySpan<byte> key, byte[]? iv, byte[] associa
             return true;
         }
 
-        if (
-            number >= first._pieces
-            || !_iv.AsSpan().SequenceEqual(first._iv)
-            || !digest.SequenceEqual(_digests.WrittenSpan.Slice(number * digest.Length, digest.Length))
-        )
+        bool isUnchanged =
+            pieceIndex < first._pieces
+            && _iv.AsSpan().SequenceEqual(first._iv)
+            && digest.SequenceEqual(_digests.WrittenSpan.Slice(pieceIndex * digest.Length, digest.Length));
+        if (!isUnchanged)
         {
             return false;
         }

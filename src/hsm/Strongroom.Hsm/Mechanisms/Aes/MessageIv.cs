@@ -30,7 +30,7 @@ internal static class MessageIv
         }
 
         int size = call.Iv.GetValueOrDefault().Length;
-        ulong fixedBits = call.Mgf ?? 0;
+        ulong fixedBits = call.Mgf ?? 0; // Mgf carries the number of leading bits that the caller fixes
         if (size > MaxGeneratedLength)
         {
             return MechanismRefusals.IvLength;

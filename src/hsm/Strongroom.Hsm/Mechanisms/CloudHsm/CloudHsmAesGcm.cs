@@ -63,7 +63,8 @@ public sealed class CloudHsmAesGcm() : CipherMechanism(Ckm.CloudhsmAesGcm, "CKM_
 
         var iv = new byte[IvSize];
         RandomSource.Fill(iv);
-        return new GcmEncryption(new AeadSealStream(((SecretKey)key!).Value, iv, call.Aad.GetValueOrDefault().Span), TagSize(call), DrawnIv.None, iv);
+        var cipher = new AeadSealStream(((SecretKey)key!).Value, iv, call.Aad.GetValueOrDefault().Span);
+        return new GcmEncryption(cipher, TagSize(call), DrawnIv.None, prefix: iv);
     }
 
     private static int TagSize(in MechanismCall call) => (int)(call.Bits!.Value / 8);

@@ -60,7 +60,7 @@ public sealed class CloudHsmSp800108CounterKdf() : Sp800108Mechanism(Ckm.Cloudhs
         return [.. parts];
     }
 
-    private static DerivationPart Separator => new(ByteArray, new byte[1], LittleEndian: false, 0, 0);
+    private static DerivationPart Separator => new(ByteArray, new byte[1], LittleEndian: false, WidthInBits: 0, Method: 0);
 
     private static DerivationPart Translate(DerivationPart part) =>
         part with

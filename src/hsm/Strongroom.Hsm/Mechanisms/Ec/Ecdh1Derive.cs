@@ -38,8 +38,11 @@ public sealed class Ecdh1Derive(ulong number, string name) : Mechanism(number, n
     }
 
     // Without a KDF, the default length is that of the shared secret. With one, the template must give it.
-    protected override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) =>
-        call.Hash == Ckd.Null ? (baseKey as EcKey)?.Curve.Size ?? RawCurve.KeySize : null;
+    protected override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey)
+    {
+        int secretLength = baseKey is EcKey ec ? ec.Curve.Size : RawCurve.KeySize;
+        return call.Hash == Ckd.Null ? secretLength : null;
+    }
 
     protected override Outcome<SecretBuffer> DeriveChecked(in MechanismCall call, KeyMaterial baseKey, int length)
     {

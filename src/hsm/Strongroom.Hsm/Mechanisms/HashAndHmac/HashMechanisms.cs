@@ -2,11 +2,9 @@ using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.HashAndHmac;
 
-// Finds hash functions and mask generation functions by the numbers that parameters contain: CKM_SHA… and CKG_MGF1_SHA… (PKCS#11 3.2,
-// 6.1.8).
+// Finds hash functions by the CKM_SHA… and CKG_MGF1_SHA… numbers in parameters (PKCS#11 3.2, 6.1.8).
 internal static class HashMechanisms
 {
-    /// <summary>Returns the hash function with this CKM_ number, or null.</summary>
     public static DigestAlgorithm? FromMechanism(ulong? number) =>
         number switch
         {
@@ -24,7 +22,6 @@ internal static class HashMechanisms
             _ => null,
         };
 
-    /// <summary>Returns the hash function with this CKG_MGF1_ number, or null.</summary>
     public static DigestAlgorithm? FromMgf(ulong? number) =>
         number switch
         {

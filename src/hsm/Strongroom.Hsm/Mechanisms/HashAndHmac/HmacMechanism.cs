@@ -30,7 +30,7 @@ public sealed class HmacMechanism(ulong number, string name, DigestAlgorithm has
             KeyType.Sha3_224Hmac => KeyType.DraftSha3_224Hmac,
             KeyType.Sha3_256Hmac => KeyType.DraftSha3_256Hmac,
             KeyType.Sha3_384Hmac => KeyType.DraftSha3_384Hmac,
-            KeyType.Sha3_512Hmac => KeyType.Sha3_224Hmac,
+            KeyType.Sha3_512Hmac => KeyType.Sha3_224Hmac, // The draft's number equals the standard's for SHA3-224.
             _ => null,
         };
 

@@ -15,8 +15,8 @@ public sealed class HashMlDsa() : MlDsaMechanism(Ckm.HashMlDsa, "CKM_HASH_ML_DSA
             return MechanismRefusals.HashUnknown;
         }
 
-        Outcome common = base.CheckCall(use, call with { Hash = null }, key, mode); // the base refuses any Hash
-        return common.IsOk ? CheckHash(use, hash, key, mode) : common;
+        Outcome baseCheck = base.CheckCall(use, call with { Hash = null }, key, mode); // the base refuses any Hash
+        return baseCheck.IsOk ? CheckHash(use, hash, key, mode) : baseCheck;
     }
 
     protected override int LongestInput(in MechanismCall call) => HashOf(call)!.Size;

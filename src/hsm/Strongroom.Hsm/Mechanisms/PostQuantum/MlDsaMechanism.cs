@@ -39,11 +39,10 @@ public abstract class MlDsaMechanism(ulong number, string name) : Mechanism(numb
 
     protected static bool IsDeterministic(in MechanismCall call) => call.Bits == Deterministic;
 
-    /// <summary>Checks whether the hash may be signed or verified.</summary>
+    /// <summary>In FIPS mode, refuses to sign a hash that is weaker than the key's parameter set.</summary>
     protected static Outcome CheckHash(Use use, DigestAlgorithm hash, KeyMaterial key, ClusterMode mode) =>
         mode == ClusterMode.Fips && use == Use.Sign && hash.Size < SetOf((PostQuantumKey)key).ShortestHash ? MechanismRefusals.HashShort : Outcome.Ok;
 
-    /// <summary>Signs or verifies a hash.</summary>
     protected static Outcome<DrawnIv> WorkOnHash(
         Use use,
         in MechanismCall call,

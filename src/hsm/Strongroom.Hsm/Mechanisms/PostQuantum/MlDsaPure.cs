@@ -45,18 +45,18 @@ public sealed class MlDsaPure() : MlDsaMechanism(Ckm.MlDsa, "CKM_ML_DSA")
 
         public override Outcome Finish(ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
         {
-            if (use == Use.Verify)
+            if (use != Use.Verify)
             {
-                if (signature.Length != _signatureSize)
-                {
-                    return MechanismRefusals.SignatureLength;
-                }
-
-                return _message.Verify(signature) ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
+                output.Write(_message.Sign());
+                return Outcome.Ok;
             }
 
-            output.Write(_message.Sign());
-            return Outcome.Ok;
+            if (signature.Length != _signatureSize)
+            {
+                return MechanismRefusals.SignatureLength;
+            }
+
+            return _message.Verify(signature) ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
         }
 
         public override void Dispose() => _message.Dispose();

@@ -16,13 +16,13 @@ public sealed class PostQuantumKeyPairGeneration(ulong number, string name, KeyT
 
     protected override Outcome<KeyPair> GenerateKeyPairChecked(ReadOnlySpan<RawAttribute> publicTemplate, ClusterMode mode)
     {
-        var named = PostQuantumImport.FindSet(type, publicTemplate);
-        if (!named.IsOk)
+        var parameterSet = PostQuantumImport.FindSet(type, publicTemplate);
+        if (!parameterSet.IsOk)
         {
-            return named.Cause;
+            return parameterSet.Cause;
         }
 
-        var key = PostQuantumKey.Generate(named.Value);
-        return new KeyPair(new PostQuantumKey(ObjectClass.PublicKey, key.Set, key.PublicKey, secret: null), key);
+        var privateKey = PostQuantumKey.Generate(parameterSet.Value);
+        return new KeyPair(new PostQuantumKey(ObjectClass.PublicKey, privateKey.Set, privateKey.PublicKey, secret: null), privateKey);
     }
 }

@@ -28,6 +28,7 @@ public sealed class RsaAesKeyWrap() : Mechanism(Ckm.RsaAesKeyWrap, "CKM_RSA_AES_
             return MechanismRefusals.HashUnknown;
         }
 
+        // Bits carries the size of the temporary AES key, which must fit into one OAEP block.
         bool fits = call.Bits is 128 or 192 or 256 && scheme.LongestInput(((RsaKey)key).Size) >= (int)call.Bits.Value / 8;
         return fits ? Outcome.Ok : MechanismRefusals.AesKeyBits;
     }
@@ -38,9 +39,8 @@ public sealed class RsaAesKeyWrap() : Mechanism(Ckm.RsaAesKeyWrap, "CKM_RSA_AES_
         var wrapped = RsaCipher.Encrypt(OaepParameter.Read(call)!.Value, (RsaKey)wrappingKey, aesKey.Span, output, MechanismRefusals.KeyNotWrappable);
         if (wrapped.IsOk)
         {
-            output.Advance(
-                BlockCipher.Encrypt(CipherAlgorithm.AesWrapPad, aesKey.Span, default, padding: false, bytes, output.Take(bytes.Length + MaxKwpOverhead))
-            );
+            var target = output.Take(bytes.Length + MaxKwpOverhead);
+            output.Advance(BlockCipher.Encrypt(CipherAlgorithm.AesWrapPad, aesKey.Span, iv: default, padding: false, bytes, target));
         }
 
         return wrapped;

@@ -26,12 +26,12 @@ internal static class RsaCipher
         }
 
         // Encryption without padding processes a number. So shorter input gets zeros in front.
-        Span<byte> number = stackalloc byte[scheme.Kind == RsaEncryptionKind.Raw ? key.Size : 0];
+        Span<byte> zeroPadded = stackalloc byte[scheme.Kind == RsaEncryptionKind.Raw ? key.Size : 0];
         scoped var input = data;
-        if (!number.IsEmpty)
+        if (!zeroPadded.IsEmpty)
         {
-            data.CopyTo(number[(number.Length - data.Length)..]);
-            input = number;
+            data.CopyTo(zeroPadded[(zeroPadded.Length - data.Length)..]);
+            input = zeroPadded;
         }
 
         if (!key.Evp.TryEncrypt(scheme, input, output.Take(key.Size)))

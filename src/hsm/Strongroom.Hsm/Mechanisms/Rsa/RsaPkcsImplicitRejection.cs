@@ -79,14 +79,14 @@ public sealed class RsaPkcsImplicitRejection() : Mechanism(Ckm.SrRsaPkcsImplicit
     private static void Expand(ReadOnlySpan<byte> key, ReadOnlySpan<byte> label, Span<byte> output)
     {
         using var block = SecretBuffer.Allocate(HashSize);
-        Span<byte> number = stackalloc byte[sizeof(ushort)];
-        Span<byte> bits = stackalloc byte[sizeof(ushort)];
-        BinaryPrimitives.WriteUInt16BigEndian(bits, (ushort)(output.Length * 8));
-        for (var at = 0; at < output.Length; at += HashSize)
+        Span<byte> blockNumber = stackalloc byte[sizeof(ushort)];
+        Span<byte> outputBits = stackalloc byte[sizeof(ushort)];
+        BinaryPrimitives.WriteUInt16BigEndian(outputBits, (ushort)(output.Length * 8));
+        for (var offset = 0; offset < output.Length; offset += HashSize)
         {
-            BinaryPrimitives.WriteUInt16BigEndian(number, (ushort)(at / HashSize));
-            Hmac.Compute(DigestAlgorithm.Sha256, key, number, block.Span, label, bits);
-            block.Span[..Math.Min(HashSize, output.Length - at)].CopyTo(output[at..]);
+            BinaryPrimitives.WriteUInt16BigEndian(blockNumber, (ushort)(offset / HashSize));
+            Hmac.Compute(DigestAlgorithm.Sha256, key, blockNumber, block.Span, label, outputBits);
+            block.Span[..Math.Min(HashSize, output.Length - offset)].CopyTo(output[offset..]);
         }
     }
 
@@ -98,9 +98,9 @@ public sealed class RsaPkcsImplicitRejection() : Mechanism(Ckm.SrRsaPkcsImplicit
         Expand(key, "length"u8, candidates.Span);
         var mask = (2 << BitOperations.Log2((uint)longest + 1)) - 1;
         var length = 0;
-        for (var at = 0; at < candidates.Length; at += sizeof(ushort))
+        for (var offset = 0; offset < candidates.Length; offset += sizeof(ushort))
         {
-            var candidate = BinaryPrimitives.ReadUInt16BigEndian(candidates.Span[at..]) & mask;
+            var candidate = BinaryPrimitives.ReadUInt16BigEndian(candidates.Span[offset..]) & mask;
             var tooLongMask = (longest - candidate) >> 31; // all ones if it is too long, else 0
             length = (length & tooLongMask) | (candidate & ~tooLongMask);
         }

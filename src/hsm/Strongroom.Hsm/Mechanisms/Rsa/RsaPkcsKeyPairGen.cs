@@ -37,11 +37,8 @@ public sealed class RsaPkcsKeyPairGen(ulong number, string name) : Mechanism(num
             return KeyRefusals.ComponentInvalid.On(AttributeType.PublicExponent);
         }
 
-        Span<byte> littleEndian = stackalloc byte[8];
-        var significant = exponent.TrimStart((byte)0);
-        significant.CopyTo(littleEndian);
-        littleEndian = littleEndian[..significant.Length];
-        littleEndian.Reverse();
+        byte[] littleEndian = exponent.TrimStart((byte)0).ToArray();
+        Array.Reverse(littleEndian); // libcrypto needs little-endian numbers
         var key = EvpKey.GenerateRsa(bits.Value, littleEndian);
         using var modulus = key.ReadNumber("n");
         return new KeyPair(new RsaKey(ObjectClass.PublicKey, EvpKey.OpenRsaPublic(modulus.Span, littleEndian)), new RsaKey(ObjectClass.PrivateKey, key));

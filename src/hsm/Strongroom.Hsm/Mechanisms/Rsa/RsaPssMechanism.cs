@@ -23,7 +23,7 @@ public sealed class RsaPssMechanism(ulong number, string name, DigestAlgorithm? 
 
     protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
     {
-        if (HashMechanisms.FromMechanism(call.Hash) is not { } hash || HashMechanisms.FromMgf(call.Mgf) is not { } mgf || call.Bits is not { } salt)
+        if (HashMechanisms.FromMechanism(call.Hash) is not { } hash || HashMechanisms.FromMgf(call.Mgf) is not { } mgf || call.Bits is not { } saltLength)
         {
             return MechanismRefusals.HashUnknown;
         }
@@ -40,8 +40,8 @@ public sealed class RsaPssMechanism(ulong number, string name, DigestAlgorithm? 
 
         // RFC 8017 9.1.1 step 3: the encoded message is one bit shorter than the modulus, and has two bytes in addition to hash and salt.
         var maxSalt = (ulong)((key.Bits - 1 + 7) / 8 - hash.Size - 2);
-        var isTooLongForFips = mode == ClusterMode.Fips && salt > (ulong)hash.Size;
-        return salt > maxSalt || isTooLongForFips ? MechanismRefusals.SaltLength : Outcome.Ok;
+        var isTooLongForFips = mode == ClusterMode.Fips && saltLength > (ulong)hash.Size;
+        return saltLength > maxSalt || isTooLongForFips ? MechanismRefusals.SaltLength : Outcome.Ok;
     }
 
     protected override SignatureScheme SchemeOf(in MechanismCall call) =>

@@ -9,7 +9,7 @@ internal static class RsaRecovery
 {
     public const MechanismFlags Flags = MechanismFlags.SignRecover | MechanismFlags.VerifyRecover;
 
-    public static OutputLength LengthOf(RsaKey key) => new(0, 0, 1, key.Size);
+    public static OutputLength LengthOf(RsaKey key) => new(Fixed: 0, Add: 0, Block: 1, MaxInput: key.Size);
 
     public static Outcome<DrawnIv> Recover(in SignatureScheme scheme, RsaKey key, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
     {

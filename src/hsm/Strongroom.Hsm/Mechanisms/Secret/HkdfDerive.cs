@@ -57,10 +57,10 @@ public sealed class HkdfDerive(ulong number, string name, bool derivesData = fal
         }
 
         // Extraction returns the whole pseudo-random key. A shorter derived key is its beginning.
-        using var whole = SecretBuffer.Allocate(steps == HkdfSteps.Extract ? hash.Size : length);
+        using var output = SecretBuffer.Allocate(steps == HkdfSteps.Extract ? hash.Size : length);
         var salt = call.OtherKey is SecretKey saltKey ? saltKey.Value : call.Iv.GetValueOrDefault().Span;
-        Hkdf.Derive(((SecretKey)baseKey).Value, salt, call.Aad.GetValueOrDefault().Span, whole.Span, hash, steps);
-        return SecretBuffer.CopyOf(whole.Span[..length]);
+        Hkdf.Derive(((SecretKey)baseKey).Value, salt, call.Aad.GetValueOrDefault().Span, output.Span, hash, steps);
+        return SecretBuffer.CopyOf(output.Span[..length]);
     }
 
     private static HkdfSteps StepsOf(in MechanismCall call) =>

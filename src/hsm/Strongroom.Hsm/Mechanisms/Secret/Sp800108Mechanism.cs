@@ -68,7 +68,8 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
         // If a number were too large for its field, two derivations would have the same input, and one derived key would be the beginning
         // of the other.
         ulong LengthBits(DerivationPart part) => BitsOf(part, length, blocks * blockSize);
-        if (Array.Exists(parts, part => !Fits(part, part.Kind == DerivedLength ? LengthBits(part) : (ulong)blocks)))
+        ulong LargestValue(DerivationPart part) => part.Kind == DerivedLength ? LengthBits(part) : (ulong)blocks;
+        if (!Array.TrueForAll(parts, part => Fits(part, LargestValue(part))))
         {
             return MechanismRefusals.Sp800108Overflow;
         }
@@ -81,15 +82,14 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
             using var prf = call.Hash == Ckm.AesCmac ? MacStream.AesCmac(key.Value) : MacStream.Hmac(HashOf(call.Hash)!, key.Value);
             foreach (var part in parts)
             {
-                prf.Update(
-                    part.Kind switch
-                    {
-                        ByteArray => part.Value!.Value.Span,
-                        IterationVariable when FeedsBack => previousBlock,
-                        DerivedLength => Encode(number, part, LengthBits(part)),
-                        _ => Encode(number, part, (ulong)block + 1),
-                    }
-                );
+                ReadOnlySpan<byte> input = part.Kind switch
+                {
+                    ByteArray => part.Value!.Value.Span,
+                    IterationVariable when FeedsBack => previousBlock,
+                    DerivedLength => Encode(number, part, LengthBits(part)),
+                    _ => Encode(number, part, (ulong)block + 1), // a counter, which starts at 1
+                };
+                prf.Update(input);
             }
 
             var result = output.Span.Slice(block * blockSize, blockSize);
@@ -102,8 +102,8 @@ public abstract class Sp800108Mechanism(ulong number, string name) : Mechanism(n
 
     private static DigestAlgorithm? HashOf(ulong? prf) => (MechanismCatalog.Find(prf.GetValueOrDefault()) as HmacMechanism)?.PseudoRandomFunction;
 
-    // The value of a DKM length field: the bits of the key, or of all computed blocks. Both arguments are in bytes.
-    private static ulong BitsOf(DerivationPart length, int key, int segments) => 8UL * (ulong)(length.Method == SumOfKeys ? key : segments);
+    // Returns the value of a length field: the bits of the derived key, or of all computed blocks.
+    private static ulong BitsOf(DerivationPart part, int keyBytes, int allBlocksBytes) => 8UL * (ulong)(part.Method == SumOfKeys ? keyBytes : allBlocksBytes);
 
     // Whether a number fits the part's width. Width 0 is the previous block in feedback mode, which holds no number.
     private static bool Fits(DerivationPart part, ulong value) =>
