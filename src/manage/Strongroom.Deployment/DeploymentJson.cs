@@ -4,7 +4,6 @@ using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.Deployment;
 
-/// <summary>Reads and writes strongroom.json, development.json, the configuration of clients, and the dates of KMIP certificates.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(DeploymentRecord))]
 [JsonSerializable(typeof(ClientConfiguration))]

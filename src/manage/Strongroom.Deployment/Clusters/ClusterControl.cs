@@ -58,7 +58,7 @@ public sealed class ClusterControl(Layout layout)
         return new CreatedCluster(cluster.Cluster, hsm.Hsm, await control.CreateClusterAsync(cluster.Cluster, cluster.Mode, cancel));
     }
 
-    /// <summary>Returns a cluster that comes from a backup. It is new here, unless an interrupted restore has already added it.</summary>
+    /// <summary>Returns a new record for a restored cluster, or the one that an interrupted restore has left.</summary>
     public DeployedCluster Adopt(string id, string mode, TimeProvider time) =>
         DeploymentFile.Read(layout).Clusters.FirstOrDefault(cluster => cluster.Cluster == id) ?? new DeployedCluster(id, mode, time.GetUtcNow());
 
@@ -172,8 +172,8 @@ public sealed class ClusterControl(Layout layout)
     {
         HsmRecord[] hsms = [.. Hsms(cluster).Where(hsm => hsm.Hsm != except)];
 
-        // The first round does not wait for busy HSMs. The second does, if Liveness is set.
-        ClusterControl[] rounds = Liveness is null ? [this] : [new(layout), this];
+        // The first round does not wait for busy HSMs. If Liveness is set, a second round does.
+        ClusterControl[] rounds = Liveness is null ? [this] : [new ClusterControl(layout), this];
         var hasChoice = hsms.Length > 1;
         foreach (var round in hasChoice ? rounds : [])
         {
@@ -202,14 +202,14 @@ public sealed class ClusterControl(Layout layout)
     /// <summary>Describes the cluster's HSMs on other machines, as far as the HSMs of this machine know them.</summary>
     public async Task<HsmDescription[]> DescribeElsewhereAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        var places = KnownCluster.ElsewhereOf(layout, Hsms(cluster));
+        var remoteHsms = KnownCluster.ElsewhereOf(layout, Hsms(cluster));
         try
         {
-            return places.Length == 0 ? [] : await new RemoteHsms(await ClientOptionsAsync(cluster, cancel)).DescribeAsync(places, cancel);
+            return remoteHsms.Length == 0 ? [] : await new RemoteHsms(await ClientOptionsAsync(cluster, cancel)).DescribeAsync(remoteHsms, cancel);
         }
-        catch (Exception unknown) when (unknown is RefusalException or HsmRefusedException or HsmUnreachableException)
+        catch (Exception failure) when (failure is RefusalException or HsmRefusedException or HsmUnreachableException)
         {
-            return [.. places.Select(place => new HsmDescription(place.Hsm, CloudHsmState.Degraded, unknown.Message, place.Address, place.Zone))];
+            return [.. remoteHsms.Select(place => new HsmDescription(place.Hsm, CloudHsmState.Degraded, failure.Message, place.Address, place.Zone))];
         }
     }
 
@@ -259,7 +259,8 @@ public sealed class ClusterControl(Layout layout)
     public async Task<GetCertificatesReply> FindCertificatesAsync(DeployedCluster cluster, CancellationToken cancel) =>
         (await FindAsync(cluster, cancel)).Certificates;
 
-    // Asks this machine's HSMs. If they are late or fail, uses what their files say about other machines' HSMs.
+    // Asks the local HSMs for the certificates. If they are late or fail, returns the certificates and the remote
+    // HSMs' addresses that they have stored in files.
     private async Task<(GetCertificatesReply Certificates, IPEndPoint[] Hsms)> FindAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var localHsms = Hsms(cluster);
@@ -268,16 +269,16 @@ public sealed class ClusterControl(Layout layout)
         try
         {
             // An HSM that hangs must not hold up callers that other machines can serve.
-            var ownAnswer = GetCertificatesAsync(cluster, deadline.Token);
-            var isLate = await Task.WhenAny(ownAnswer, Task.Delay(OwnHsmWithin, deadline.Token)) != ownAnswer;
+            var localAnswer = GetCertificatesAsync(cluster, deadline.Token);
+            var isLate = await Task.WhenAny(localAnswer, Task.Delay(OwnHsmWithin, deadline.Token)) != localAnswer;
             if (isLate && KnownCluster.Find(layout, localHsms) is { } remote)
             {
                 return (remote.Certificates, [.. remote.EndPoints.Union(localEndPoints)]);
             }
 
-            return (await ownAnswer, localEndPoints);
+            return (await localAnswer, localEndPoints);
         }
-        catch (Exception away) when (away is HsmRefusedException or HsmUnreachableException && KnownCluster.Find(layout, localHsms) is { } stored)
+        catch (Exception failure) when (failure is HsmRefusedException or HsmUnreachableException && KnownCluster.Find(layout, localHsms) is { } stored)
         {
             return (stored.Certificates, [.. stored.EndPoints]);
         }
@@ -292,12 +293,12 @@ public sealed class ClusterControl(Layout layout)
     private HsmRecord FirstHsm(DeployedCluster cluster) =>
         Hsms(cluster) is [var first, ..] ? first : throw new RefusalException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster);
 
-    // All HSMs are asked at the same time, because each one that hangs takes several seconds.
     private bool IsCutOff(DeployedCluster cluster, List<HsmState> ownStates) =>
         ownStates is not []
         && ownStates.TrueForAll(state => state is HsmState.Sealed or HsmState.Failed or HsmState.Unaccepted)
         && new ClusterStore(layout, cluster).IsEtcd;
 
+    // All HSMs are asked at the same time, because each one that hangs takes several seconds.
     private (HsmRecord Hsm, Task<(HsmState State, string Cause)> Asked)[] BeginStateQueries(HsmRecord[] hsms, CancellationToken cancel) =>
         [.. hsms.Select(hsm => (hsm, StateAsync(hsm, cancel)))];
 

@@ -5,10 +5,8 @@ using Strongroom.Deployment.Disk.Hsms;
 
 namespace Strongroom.Deployment.Clusters;
 
-/// <summary>
-/// Updates strongroom.json and DIR/client when an HSM serves at another address than before. The HSM reads its address from hsm.json, which <c>hsm
-/// set-address</c> and administrators change.
-/// </summary>
+/// <summary>Updates strongroom.json and DIR/client when an HSM serves at a new address.</summary>
+/// <remarks>The HSM reads its address from hsm.json, which <c>hsm set-address</c> and administrators change.</remarks>
 public sealed class HsmAddresses(Layout layout)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
@@ -35,6 +33,7 @@ public sealed class HsmAddresses(Layout layout)
 
     /// <summary>Records the addresses at which HSMs serve now. Clients of this machine that start after this use the new addresses.</summary>
     /// <param name="serving">The addresses by HSM id. HSMs that strongroom.json does not list are ignored.</param>
+    /// <returns>The ids of the HSMs that have moved.</returns>
     public string[] Follow(IReadOnlyDictionary<string, string> serving)
     {
         var moved = DeploymentFile.Read(layout).Hsms.Where(HasMoved).ToArray();
@@ -73,21 +72,21 @@ public sealed class HsmAddresses(Layout layout)
 
     private async Task FollowAllAsync(ILogger log, CancellationToken stop)
     {
-        var serving = new Dictionary<string, string>();
-        foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(HasOtherSetting))
+        var addressByHsm = new Dictionary<string, string>();
+        foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(HasNewAddressSetting))
         {
             if (await AskAsync(hsm, stop) is { } address)
             {
-                serving[hsm.Hsm] = address;
+                addressByHsm[hsm.Hsm] = address;
             }
         }
 
-        foreach (var hsm in Follow(serving))
+        foreach (var hsm in Follow(addressByHsm))
         {
-            log.HsmMoved(hsm, serving[hsm]);
+            log.HsmMoved(hsm, addressByHsm[hsm]);
         }
 
-        bool HasOtherSetting(HsmRecord hsm) => HsmSettings.ReadAddress(layout, hsm.Id) is { } address && address != hsm.Address;
+        bool HasNewAddressSetting(HsmRecord hsm) => HsmSettings.ReadAddress(layout, hsm.Id) is { } address && address != hsm.Address;
     }
 
     internal static string? Parse(string endPoint) => IPEndPoint.TryParse(endPoint, out var parsed) ? parsed.Address.ToString() : null;
@@ -100,7 +99,7 @@ public sealed class HsmAddresses(Layout layout)
         {
             return Parse((await new ClusterControl(layout).DescribeHsmAsync(hsm, deadline.Token)).Address);
         }
-        catch (Exception silent) when (silent is HsmUnreachableException || (silent is OperationCanceledException && !cancel.IsCancellationRequested))
+        catch (Exception error) when (error is HsmUnreachableException || (error is OperationCanceledException && !cancel.IsCancellationRequested))
         {
             return null;
         }

@@ -3,7 +3,6 @@ using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.Deployment.Clusters;
 
-/// <summary>Reads and writes the settings in a backup.</summary>
 [JsonSourceGenerationOptions(
     WriteIndented = true,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

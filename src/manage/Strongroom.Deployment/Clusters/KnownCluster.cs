@@ -4,10 +4,8 @@ using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters;
 
-/// <summary>
-/// Facts about a cluster that the HSMs of this machine have stored in files. With them, programs on this machine can find the cluster's HSMs on other machines,
-/// even while all HSMs of this machine are sealed or stopped.
-/// </summary>
+/// <summary>Facts about a cluster that the local HSMs have stored in files.</summary>
+/// <remarks>With them, local programs find the remote HSMs even while all local HSMs are sealed or stopped.</remarks>
 internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[] elsewhere)
 {
     public GetCertificatesReply Certificates => certificates;
@@ -16,35 +14,33 @@ internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[]
 
     /// <summary>Reads the cluster's certificate, its CA and its remote HSMs from a local HSM's files.</summary>
     /// <returns>Null if the cluster has no HSM on another machine, or if none of those HSMs is known.</returns>
-    public static KnownCluster? Find(Layout layout, IReadOnlyCollection<HsmRecord> here)
+    public static KnownCluster? Find(Layout layout, IReadOnlyCollection<HsmRecord> localHsms)
     {
-        foreach (var hsm in here)
+        foreach (var hsm in localHsms)
         {
             var files = new HsmClusterFiles(layout, hsm.Id);
-            var places = Elsewhere(layout.Hsm(hsm.Id), here);
+            var remoteHsms = Elsewhere(layout.Hsm(hsm.Id), localHsms);
             var certificate = files.ReadCertificate() ?? "";
             var anchor = files.ReadTrustAnchor() ?? "";
-            if (places.Length > 0 && certificate.Length > 0)
+            if (remoteHsms.Length > 0 && certificate.Length > 0)
             {
-                return new(
-                    new(
-                        ClusterCsr: "",
-                        HsmCertificate: "",
-                        OwnerHardwareCertificate: "",
-                        ManufacturerHardwareCertificate: "",
-                        ClusterCertificate: certificate,
-                        TrustAnchor: anchor
-                    ),
-                    places
+                var reply = new GetCertificatesReply(
+                    ClusterCsr: "",
+                    HsmCertificate: "",
+                    OwnerHardwareCertificate: "",
+                    ManufacturerHardwareCertificate: "",
+                    ClusterCertificate: certificate,
+                    TrustAnchor: anchor
                 );
+                return new KnownCluster(reply, remoteHsms);
             }
         }
 
         return null;
     }
 
-    public static HsmPlace[] ElsewhereOf(Layout layout, IReadOnlyCollection<HsmRecord> here) =>
-        here.Select(hsm => Elsewhere(layout.Hsm(hsm.Id), here)).FirstOrDefault(places => places.Length > 0) ?? [];
+    public static HsmPlace[] ElsewhereOf(Layout layout, IReadOnlyCollection<HsmRecord> localHsms) =>
+        localHsms.Select(hsm => Elsewhere(layout.Hsm(hsm.Id), localHsms)).FirstOrDefault(places => places.Length > 0) ?? [];
 
     private static HsmPlace[] Elsewhere(string stateDirectory, IReadOnlyCollection<HsmRecord> localHsms) =>
         [.. HsmPlace.Read(stateDirectory).Where(place => localHsms.All(hsm => hsm.Hsm != place.Hsm))];

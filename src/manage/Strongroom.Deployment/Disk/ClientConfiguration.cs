@@ -56,11 +56,11 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
         var cluster = Clusters[0];
 
         // If the file names the same CA below another folder, DIR has moved. Its paths are corrected first.
-        var caInRoot = "/" + Path.GetRelativePath(layout.Root, cluster.CaFile);
-        var ca = FindEntry(layout, cluster.ClusterId)?["ca_file"]?.ToString();
-        if (ca is not null && ca != cluster.CaFile && ca.EndsWith(caInRoot, StringComparison.Ordinal))
+        var caPathSuffix = "/" + Path.GetRelativePath(layout.Root, cluster.CaFile);
+        var configuredCa = FindEntry(layout, cluster.ClusterId)?["ca_file"]?.ToString();
+        if (configuredCa is not null && configuredCa != cluster.CaFile && configuredCa.EndsWith(caPathSuffix, StringComparison.Ordinal))
         {
-            new FolderMove(layout).FollowInJson(PathIn(layout), formerRoot: ca[..^caInRoot.Length]);
+            new FolderMove(layout).FollowInJson(PathIn(layout), formerRoot: configuredCa[..^caPathSuffix.Length]);
         }
 
         if (FindEntry(layout, cluster.ClusterId) is not JsonObject entry)
@@ -123,7 +123,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
         }
         catch (Exception error) when (error is InvalidDataException or IOException or UnauthorizedAccessException)
         {
-            // The file lists other clusters, or the files are being changed right now.
+            // The file does not list this cluster, or somebody is changing the files right now.
             return LastCertificates.GetValueOrDefault((PathIn(layout), cluster));
         }
     }
@@ -145,7 +145,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     }
 
     /// <summary>Replaces individual addresses of a cluster's HSMs, even if a configure tool wrote them. HSMs on other machines keep their addresses.</summary>
-    public static void MoveHsms(Layout layout, string cluster, IReadOnlyDictionary<string, string> moved)
+    public static void MoveHsms(Layout layout, string cluster, IReadOnlyDictionary<string, string> newAddressByOld)
     {
         if (!File.Exists(PathIn(layout)) || ReadDocument(layout) is not JsonObject document || document["clusters"] is not JsonArray clusters)
         {
@@ -155,7 +155,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
         foreach (var hsm in EntriesOf(clusters, cluster).SelectMany(HsmsOf))
         {
             var address = hsm["address"]!.GetValue<string>();
-            hsm["address"] = moved.GetValueOrDefault(address) ?? address;
+            hsm["address"] = newAddressByOld.GetValueOrDefault(address) ?? address;
         }
 
         WriteDocument(layout, document);

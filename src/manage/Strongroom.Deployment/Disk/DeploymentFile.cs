@@ -2,10 +2,8 @@ using System.Text.Json;
 
 namespace Strongroom.Deployment.Disk;
 
-/// <summary>
-/// strongroom.json. Each change replaces the whole file, so readers need no lock. Changes take a lock, so that two commands at the same time don't overwrite
-/// each other's changes.
-/// </summary>
+/// <summary>strongroom.json. Each change replaces the whole file, so readers need no lock.</summary>
+/// <remarks>Writers take a lock, so that concurrent commands don't overwrite each other's changes.</remarks>
 public static class DeploymentFile
 {
     private const long MaxFileLength = 16 << 20;
@@ -61,6 +59,7 @@ public static class DeploymentFile
         return changed;
     }
 
+    /// <summary>Changes a cluster's entry, and returns it. A missing entry is added first.</summary>
     internal static DeployedCluster Change(Layout layout, DeployedCluster cluster, Func<DeployedCluster, DeployedCluster> change)
     {
         return Change(layout, deployment => deployment with { Clusters = ChangeOrAdd(deployment.Clusters) }).Clusters.First(IsSame);

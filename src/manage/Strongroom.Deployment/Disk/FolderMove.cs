@@ -43,8 +43,8 @@ internal sealed partial class FolderMove(Layout layout)
     /// <summary>If DIR has moved, replaces its former path in all its files.</summary>
     public void Follow()
     {
-        string[] hsms = IfPresent.ListFolders(layout.Hsms);
-        var recordedRoots = hsms.Select(FindFormerRoot).Prepend(ShellEnvironment.FindRoot(layout));
+        string[] hsmFolders = IfPresent.ListFolders(layout.Hsms);
+        var recordedRoots = hsmFolders.Select(FindFormerRoot).Prepend(ShellEnvironment.FindRoot(layout));
         string[] formerRoots = [.. recordedRoots.OfType<string>().Distinct().Except([layout.Root])];
         if (formerRoots is [])
         {
@@ -56,10 +56,10 @@ internal sealed partial class FolderMove(Layout layout)
         {
             new LentFiles(layout).Move(file => Relocate(file, formerRoot));
             FollowInApplications(formerRoot);
-            FollowInRepositories(hsms, formerRoot);
+            FollowInRepositories(hsmFolders, formerRoot);
 
             // hsm.json and DIR/env come last, because they show where DIR was.
-            var hsmSettings = hsms.Select(hsm => Path.Combine(hsm, "hsm.json"));
+            var hsmSettings = hsmFolders.Select(hsm => Path.Combine(hsm, "hsm.json"));
             foreach (var file in Settings.Select(name => Path.Combine(layout.Root, name)).Concat(hsmSettings))
             {
                 FollowInJson(file, formerRoot);
@@ -121,24 +121,24 @@ internal sealed partial class FolderMove(Layout layout)
 
     private void FollowInApplications(string formerRoot)
     {
-        var before = Applications.SourceLine(new(formerRoot));
-        var now = Applications.SourceLine(layout);
+        var oldLine = Applications.SourceLine(new Layout(formerRoot));
+        var newLine = Applications.SourceLine(layout);
         foreach (var file in IfPresent.ListFiles(layout.Customer, "*.env"))
         {
             var lines = File.ReadAllLines(file);
-            if (lines.Contains(before))
+            if (lines.Contains(oldLine))
             {
-                Replace(file, Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => (line == before ? now : line) + "\n"))));
+                Replace(file, Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => (line == oldLine ? newLine : line) + "\n"))));
             }
         }
     }
 
     // The settings of the present and the former backup repositories can name a file with S3's access key.
-    private void FollowInRepositories(string[] hsms, string formerRoot)
+    private void FollowInRepositories(string[] hsmFolders, string formerRoot)
     {
-        // All machines share these settings, and the other machines' folders have not moved.
-        var members = hsms.SelectMany(HsmPlace.Read);
-        var hasOtherMachines = members.Any(member => !hsms.Contains(Path.Combine(layout.Hsms, member.Hsm)));
+        // With several machines, nothing is changed: they share these settings, and their folders have not moved.
+        var members = hsmFolders.SelectMany(HsmPlace.Read);
+        var hasOtherMachines = members.Any(member => !hsmFolders.Contains(Path.Combine(layout.Hsms, member.Hsm)));
         if (hasOtherMachines || !Directory.Exists(layout.Regions))
         {
             return;
@@ -152,9 +152,9 @@ internal sealed partial class FolderMove(Layout layout)
 
     // Derives DIR's former path from the HSM's store or etcd certificate, which is FORMER/clusters/FILE.
     // Returns null unless FILE also exists in the present DIR/clusters.
-    private string? FindFormerRoot(string hsm)
+    private string? FindFormerRoot(string hsmFolder)
     {
-        var store = ClusterStore.ClusterOf(hsm) is null ? "" : ClusterStore.StoreOf(hsm)!;
+        var store = ClusterStore.ClusterOf(hsmFolder) is null ? "" : ClusterStore.StoreOf(hsmFolder)!;
         var file = EtcdAccess.Parse(store)?.Certificate ?? store;
         var rootLength = file.LastIndexOf("/clusters/", StringComparison.Ordinal);
         return rootLength > 0 && File.Exists(layout.Root + file[rootLength..]) ? file[..rootLength] : null;

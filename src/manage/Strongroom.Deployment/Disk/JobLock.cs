@@ -6,6 +6,7 @@ internal static class JobLock
     /// <summary>Claims a job for the command that waits for it, or for the servers. Null if it is claimed.</summary>
     public static IDisposable? TryClaim(Layout layout, string cluster, string job) => FileLock.TryTake(Path.Combine(layout.Root, $"job-{cluster}-{job}.lock"));
 
-    /// <summary>Lets only one part run at a time. Nobody may keep it while waiting for another machine, or two jobs would block each other.</summary>
+    /// <summary>Lets only one job's part run on this machine at a time.</summary>
+    /// <remarks>Release the lock before waiting for another machine, or two jobs would block each other.</remarks>
     public static IDisposable? TryWork(Layout layout) => FileLock.TryTake(Path.Combine(layout.Root, "jobs.lock"));
 }

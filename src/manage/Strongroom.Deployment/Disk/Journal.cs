@@ -36,7 +36,7 @@ public sealed class Journal(Layout layout)
         }
     }
 
-    /// <summary>For advice in a status. Empty if the file can't be read, because a finding of its own names it then.</summary>
+    /// <summary>Returns no entries if the file can't be read. The status reports that in a separate finding.</summary>
     internal JournalEntry[] ReadIfIntact()
     {
         try
@@ -93,8 +93,8 @@ public sealed class Journal(Layout layout)
     /// <summary>Ends a deleted cluster's procedures. A set-up (cluster "") belongs to the first cluster.</summary>
     internal void EndAllOf(string cluster)
     {
-        var isFirst = DeploymentFile.Read(layout).Clusters.FirstOrDefault()?.Cluster == cluster;
-        foreach (var entry in Read().Where(entry => entry.Cluster == cluster || (entry.Cluster == "" && isFirst)))
+        var isFirstCluster = DeploymentFile.Read(layout).Clusters.FirstOrDefault()?.Cluster == cluster;
+        foreach (var entry in Read().Where(entry => entry.Cluster == cluster || (entry.Cluster == "" && isFirstCluster)))
         {
             End(entry.Command, entry.Cluster);
         }

@@ -21,7 +21,8 @@ public sealed class LentFiles(Layout layout)
         return File.Exists(copy) ? copy : file;
     }
 
-    /// <summary>Returns the path of a new copy, or that of the file if the servers share the owner's user.</summary>
+    /// <summary>Copies a file for the servers, and returns the path that they must use.</summary>
+    /// <remarks>Servers without a user of their own get no copy, and use the file itself.</remarks>
     public string Lend(string file)
     {
         if (!Directory.Exists(Folder))
@@ -31,7 +32,7 @@ public sealed class LentFiles(Layout layout)
 
         using var heldLock = TakeLock();
         var copy = CopyIn(Folder, file);
-        PrivateFile.Write(copy + SourceEnding, file); // Refresh copies it if the servers get a user later.
+        PrivateFile.Write(copy + SourceEnding, file); // Lets Refresh make the copy if the servers get a user later.
         if (!layout.HasServersUser)
         {
             return file;
@@ -78,16 +79,16 @@ public sealed class LentFiles(Layout layout)
     }
 
     /// <summary>Deletes the copies of unused files.</summary>
-    /// <param name="lentSince">Later loans stay, because a command lends a file before the settings name it.</param>
+    /// <param name="lentSince">Newer copies stay, because a command copies a file before the settings name it.</param>
     internal void KeepOnly(IEnumerable<string> used, DateTime lentSince)
     {
         using var heldLock = TakeLock();
-        foreach (var source in Directory.GetFiles(Folder, "*" + SourceEnding).Except(used.Select(file => CopyIn(Folder, file) + SourceEnding)))
+        foreach (var sourceNote in Directory.GetFiles(Folder, "*" + SourceEnding).Except(used.Select(file => CopyIn(Folder, file) + SourceEnding)))
         {
-            if (File.GetLastWriteTimeUtc(source) < lentSince)
+            if (File.GetLastWriteTimeUtc(sourceNote) < lentSince)
             {
-                File.Delete(source[..^SourceEnding.Length]);
-                File.Delete(source);
+                File.Delete(sourceNote[..^SourceEnding.Length]);
+                File.Delete(sourceNote);
             }
         }
     }

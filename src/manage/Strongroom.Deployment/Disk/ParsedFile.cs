@@ -17,13 +17,13 @@ internal sealed class ParsedFile<T>(JsonTypeInfo<T> type)
     public T? Read(FileInfo file)
     {
         var stamp = (file.FullName, file.LastWriteTimeUtc, file.Length, file.UnixFileMode);
-        var cached = _cached is { } last && last.Stamp == stamp ? last : new(stamp, Stopwatch.GetTimestamp(), null);
+        var cached = _cached is { } last && last.Stamp == stamp ? last : new(stamp, Stopwatch.GetTimestamp(), Content: null);
         if (cached.Content is { } cachedContent)
         {
             return cachedContent;
         }
 
-        // A quick second write can have the same date, and a link's date does not change with its target.
+        // Links are never cached, because their date does not change with their target.
         var isSettled = Stopwatch.GetElapsedTime(cached.Since) > SettlesWithin && file.LinkTarget is null;
         var content = SavedJson.Read(file.FullName, type);
         _cached = cached with { Content = isSettled ? content : null };

@@ -44,9 +44,9 @@ public static class PrivateFile
     {
         try
         {
-            if (new FileInfo(path) is { Exists: true, LinkTarget: null } found)
+            if (new FileInfo(path) is { Exists: true, LinkTarget: null } regularFile)
             {
-                found.UnixFileMode = OwnerOnly;
+                regularFile.UnixFileMode = OwnerOnly;
                 using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
                 RandomAccess.Write(file, new byte[RandomAccess.GetLength(file)], 0);
                 DiskSync.Data(file, path);

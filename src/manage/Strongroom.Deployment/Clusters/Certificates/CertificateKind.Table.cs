@@ -68,8 +68,11 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
 
     private static string RenewAll(Layout layout, DatedCertificate dated) => OwnCommand.In(layout, "certificate renew", "--cluster", dated.Of);
 
-    private static string RenewAllOfHsm(Layout layout, DatedCertificate dated) =>
-        RenewAll(layout, dated with { Of = DeploymentFile.Read(layout).Hsms.FirstOrDefault(hsm => hsm.Hsm == dated.Of)?.Cluster ?? "CLUSTER" });
+    private static string RenewAllOfHsm(Layout layout, DatedCertificate dated)
+    {
+        var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(listed => listed.Hsm == dated.Of);
+        return RenewAll(layout, dated with { Of = hsm?.Cluster ?? "CLUSTER" });
+    }
 
     private static string RenewEndpoint(Layout layout, DatedCertificate dated) => OwnCommand.In(layout, "endpoint certificate renew");
 

@@ -42,12 +42,12 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
     }
 
     /// <summary>Returns the named HSM, or all HSMs of this machine that have joined the cluster.</summary>
-    public HsmRecord[] FindHsms(string? named)
+    public HsmRecord[] FindHsms(string? hsmId)
     {
-        HsmRecord[] hsms = [.. _clusters.Hsms(cluster).Where(hsm => named is null ? layout.HasJoined(hsm.Id) : hsm.Hsm == named)];
+        HsmRecord[] hsms = [.. _clusters.Hsms(cluster).Where(hsm => hsmId is null ? layout.HasJoined(hsm.Id) : hsm.Hsm == hsmId)];
         if (hsms.Length == 0)
         {
-            throw new RefusalException($"{cluster.Cluster} has no {named ?? "HSM"} on this machine.", OwnCommand.In(layout, "hsm list"));
+            throw new RefusalException($"{cluster.Cluster} has no {hsmId ?? "HSM"} on this machine.", OwnCommand.In(layout, "hsm list"));
         }
 
         return hsms;

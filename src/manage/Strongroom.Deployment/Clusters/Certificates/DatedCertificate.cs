@@ -23,7 +23,7 @@ public sealed record DatedCertificate(CertificateKind Kind, string Of, string So
     public bool NeedsAttention(DateTimeOffset now) => Expires is not { } end || end - now < Notice || IsInvalid(now);
 
     public string Renewal(Layout layout, DateTimeOffset now) =>
-        IsInvalid(now) && Kind.RenewalAfterExpiry is { } late ? late(layout, this) : Kind.Renewal(layout, this);
+        IsInvalid(now) && Kind.RenewalAfterExpiry is { } renewExpired ? renewExpired(layout, this) : Kind.Renewal(layout, this);
 
     public string Describe(DateTimeOffset now)
     {

@@ -37,9 +37,9 @@ internal static class PackedCertificates
             var buffer = new byte[MaxBytes];
             var length = deflate.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
             var reader = new AsnReader(buffer.AsMemory(0, length), AsnEncodingRules.DER);
-            string[] found = [.. Enumerable.Range(0, count).Select(_ => PemEncoding.WriteString("CERTIFICATE", reader.ReadEncodedValue().Span) + "\n")];
+            string[] certificates = [.. Enumerable.Range(0, count).Select(_ => PemEncoding.WriteString("CERTIFICATE", reader.ReadEncodedValue().Span) + "\n")];
             reader.ThrowIfNotEmpty();
-            return found;
+            return certificates;
         }
         catch (Exception broken) when (broken is FormatException or InvalidDataException or AsnContentException)
         {

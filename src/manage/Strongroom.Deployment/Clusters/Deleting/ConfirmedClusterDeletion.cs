@@ -26,8 +26,8 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
             hsms = await ReadHsmsAsync(cluster, cancel); // an HSM that was only busy has answered by now
         }
 
-        var isShared = new ClusterStore(layout, cluster).ForeignEtcd is not null;
-        ReportLosses(cluster, hsms, isShared);
+        var usesForeignEtcd = new ClusterStore(layout, cluster).ForeignEtcd is not null;
+        ReportLosses(cluster, hsms, usesForeignEtcd);
         if (hsms.Any(hsm => hsm.IsServing))
         {
             await WarnAboutKeyStoreAsync(cluster, cancel);
@@ -48,7 +48,7 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
         }
 
         progress.Done($"{cluster.Cluster} is deleted");
-        if (isShared)
+        if (usesForeignEtcd)
         {
             progress.Line("Its sealed records are still in etcd. Leave them there while any machine has an HSM of this cluster: they are its keys.");
         }
@@ -77,7 +77,7 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
         }
     }
 
-    private void ReportLosses(DeployedCluster cluster, HsmStatus[] hsms, bool isShared)
+    private void ReportLosses(DeployedCluster cluster, HsmStatus[] hsms, bool usesForeignEtcd)
     {
         if (hsms.Length == 0)
         {
@@ -87,19 +87,19 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
 
         var counts = hsms.Select(hsm => hsm.Report.Module).FirstOrDefault(module => module.Keys is not null);
         var content = counts is null ? "its users and keys (only a running, unsealed HSM can count them)" : $"users ({counts.Users}), keys ({counts.Keys})";
-        var names = string.Join(", ", hsms.Select(hsm => hsm.Hsm));
+        var hsmNames = string.Join(", ", hsms.Select(hsm => hsm.Hsm));
         progress.Note(
-            isShared
-                ? $"This deletes {names}. Its audit log is kept. Unless {cluster.Cluster} has HSMs on other machines, it is gone for good: {content}."
-                : $"This deletes {cluster.Cluster} for good: {content}, and the audit log of {names}."
+            usesForeignEtcd
+                ? $"This deletes {hsmNames}. Its audit log is kept. Unless {cluster.Cluster} has HSMs on other machines, it is gone for good: {content}."
+                : $"This deletes {cluster.Cluster} for good: {content}, and the audit log of {hsmNames}."
         );
         if (new KmsFiles(layout).Read()?.Cluster == cluster.Cluster)
         {
             progress.Warning("The KMS makes its keys in this cluster: nothing that is encrypted under a KMS key can be read without it.");
         }
 
-        var backups = StoredBackup.All(layout).Count(backup => backup.Cluster == cluster.Cluster);
-        progress.Note($"Only a backup brings it back. There {(backups == 1 ? "is 1, which stays" : $"are {backups}, which stay")}. To make one now:");
+        var backupCount = StoredBackup.All(layout).Count(backup => backup.Cluster == cluster.Cluster);
+        progress.Note($"Only a backup brings it back. There {(backupCount == 1 ? "is 1, which stays" : $"are {backupCount}, which stay")}. To make one now:");
         progress.Note("  $ " + OwnCommand.In(layout, "backup create", "--cluster", cluster.Cluster));
         foreach (var hsm in hsms)
         {

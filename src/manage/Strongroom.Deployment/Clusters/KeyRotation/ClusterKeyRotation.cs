@@ -58,7 +58,8 @@ public sealed class ClusterKeyRotation(
     /// <summary>Begins a new epoch. The HSMs do the rest in the background.</summary>
     public async Task BeginAsync(CancellationToken cancel)
     {
-        await approve(new(EndsLogins ? ApprovedOperation.EndLogins : ApprovedOperation.RotateClusterKey, cluster), async () =>
+        var operation = EndsLogins ? ApprovedOperation.EndLogins : ApprovedOperation.RotateClusterKey;
+        await approve(new ApprovedChange(operation, cluster), async () =>
         {
             var epoch = EndsLogins
                 ? (await admin.CallAsync<EndLoginsRequest, EndLoginsReply>(new(), cancel)).Epoch

@@ -29,7 +29,7 @@ public static class ClusterKeyStatus
         }
     }
 
-    /// <summary>Lists the HSMs for which an HSM keeps old cluster keys.</summary>
+    /// <summary>Names the HSMs for which this HSM still keeps old cluster keys, or returns "" for none.</summary>
     internal static string AwaitedBy(HsmStatus hsm) => hsm.Report.Module.Rotation is { OldKeys: > 0 } rotation ? string.Join(", ", rotation.AwaitedHsms) : "";
 
     /// <param name="lacking">The HSMs that have not confirmed the newest key. Empty if all have.</param>

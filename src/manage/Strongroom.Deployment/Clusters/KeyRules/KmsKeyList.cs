@@ -34,8 +34,8 @@ public static class KmsKeyList
         return keys;
     }
 
-    /// <param name="rotated">The last rotation in seconds since 1970. Null if there was none.</param>
-    public static KeyFacts FactsOf(JsonNode metadata, double? rotated) =>
+    /// <param name="lastRotation">The last rotation in seconds since 1970. Null if there was none.</param>
+    public static KeyFacts FactsOf(JsonNode metadata, double? lastRotation) =>
         new((string)metadata["AWSAccountId"]!, (string)metadata["KeyId"]!, (string)metadata["Arn"]!)
         {
             Kind = (string?)metadata["KeySpec"],
@@ -46,6 +46,6 @@ public static class KmsKeyList
                 _ => false,
             },
             IsRetired = (string?)metadata["KeyState"] is "Disabled" or "PendingDeletion" or "PendingReplicaDeletion",
-            MaterialSince = DateTimeOffset.UnixEpoch.AddSeconds(rotated ?? (double)metadata["CreationDate"]!),
+            MaterialSince = DateTimeOffset.UnixEpoch.AddSeconds(lastRotation ?? (double)metadata["CreationDate"]!),
         };
 }

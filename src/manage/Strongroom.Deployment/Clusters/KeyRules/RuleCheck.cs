@@ -23,12 +23,12 @@ public static class RuleCheck
         }
 
         (string Name, ulong Approvals)[] services = [("user", quorum.User), ("quorum", quorum.Quorum), ("cluster", quorum.Cluster)];
-        var ofQuorum =
+        var quorumFindings =
             from service in services
             where rule.SecondApprover && service.Approvals < TwoApprovers
             let reason = $"the quorum service {service.Name} needs only one admin"
             select new RuleFinding(cluster, Key: null, KeyRule.SecondApproverName, IsViolation: true, reason);
-        return [.. ofQuorum, .. keys.SelectMany(key => OfKey(rule, key, now))];
+        return [.. quorumFindings, .. keys.SelectMany(key => OfKey(rule, key, now))];
     }
 
     public static IReadOnlyList<RuleFinding> OfAccounts(KeyRuleFile rules, IEnumerable<KeyFacts> keys, DateTimeOffset now) =>

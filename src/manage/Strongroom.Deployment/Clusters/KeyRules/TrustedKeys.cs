@@ -21,7 +21,7 @@ public static class TrustedKeys
         };
     }
 
-    /// <summary>Does nothing if the key already has this mark, so that no approvals are needed then.</summary>
+    /// <summary>Sets CKA_TRUSTED. If the key already has this value, no change and no approvals are needed.</summary>
     public static async Task MarkAsync(HsmClient admin, ulong key, bool isTrusted, CancellationToken cancel)
     {
         await using var session = await admin.OpenSessionAsync(readWrite: true, cancel);

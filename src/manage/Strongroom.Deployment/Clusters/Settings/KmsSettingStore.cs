@@ -15,7 +15,7 @@ internal sealed class KmsSettingStore(Layout layout) : ISettingStore
     /// <summary>Returns null at revision 0, that is, until the KMS has imported this machine's records.</summary>
     public (RecordSet Records, DateTimeOffset Changed)? Read() => _records.Local.Revision > 0 ? (_records.Read(), SettingFile.LastChangeOf(_records)) : null;
 
-    // Until the import, each machine has its own settings.
+    // There is nothing to refuse: until the KMS imports the records, each machine has its own settings.
     public void RequireAlone() { }
 
     public RecordSet Change(Func<RecordSet, RecordSet> change) => _records.Change(change);

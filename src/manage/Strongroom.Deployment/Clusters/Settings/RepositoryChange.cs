@@ -8,10 +8,8 @@ using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Clusters.Settings;
 
-/// <summary>
-/// Sets a region's repository for all machines, and copies the backups in its former repository. The servers move the
-/// backups that are in DIR.
-/// </summary>
+/// <summary>Sets a region's repository for all machines, and copies the backups from its former repository.</summary>
+/// <remarks>The servers move the backups that are in DIR.</remarks>
 public sealed class RepositoryChange(Layout layout)
 {
     private readonly RegionFiles _files = new(layout);
@@ -52,14 +50,15 @@ public sealed class RepositoryChange(Layout layout)
         await MoveNotice.WithdrawAsync(record, _files.ListClustersOf(region), cancel);
         await new FormerRepositories(layout, region).CopyToAsync(record, cancel);
 
-        // The repository has changed since the servers saw the new record.
+        // The servers may have listed the new repository before the backups were copied into it.
         _files.RequestCheck(region);
     }
 
     // A machine that has not done its part of an open `backup repository move` would later overwrite this change.
     private void RefuseDuringMove()
     {
-        if (new SharedSettings(layout).FindMainCluster()?.Read()?.Records is { } records && ClusterRecords.HasOpenJob(records, JobNames.Repository))
+        var records = new SharedSettings(layout).FindMainCluster()?.Read()?.Records;
+        if (records is not null && ClusterRecords.HasOpenJob(records, JobNames.Repository))
         {
             throw new RefusalException(
                 "Nothing was changed, because a job of `strongroom backup repository move` is still open. Let it finish, or cancel it:",
@@ -72,11 +71,11 @@ public sealed class RepositoryChange(Layout layout)
     // repository at once, and commit it later. During a restore, the admins' acceptance covers that.
     private void RequireAnsweringHsm()
     {
-        var main = _files.Stored.Count > 0 ? new SharedSettings(layout).FindMainCluster() : null;
-        if (main is { Files.IsRestored: false } && main.Read() is null && ApiFile.ReadFrom(layout).NeedsApprovals(main.Cluster))
+        var mainCluster = _files.Stored.Count > 0 ? new SharedSettings(layout).FindMainCluster() : null;
+        if (mainCluster is { Files.IsRestored: false } && mainCluster.Read() is null && ApiFile.ReadFrom(layout).NeedsApprovals(mainCluster.Cluster))
         {
             throw new RefusalException(
-                $"Admins must approve another backup repository, but {main.Cluster} does not serve on this machine. Nothing was changed.",
+                $"Admins must approve another backup repository, but {mainCluster.Cluster} does not serve on this machine. Nothing was changed.",
                 OwnCommand.In(layout, "status")
             );
         }

@@ -18,7 +18,7 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
 {
     private readonly ConcurrentDictionary<string, ClusterRecords> _clusters = new(StringComparer.Ordinal);
 
-    // It decrypts only those records that have changed since its last use.
+    // A reused store decrypts only the records that have changed since its last use.
     private readonly KmsSettingStore _kmsStore = new(layout);
 
     /// <summary>For the servers' loop. Null: each update compares all settings.</summary>
@@ -26,7 +26,7 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
 
     private SettingMerge OfKms => new(layout, Settled is null ? new KmsSettingStore(layout) : _kmsStore, _ => [.. KmsSetting.All(layout), .. more]);
 
-    /// <summary>Call this before a backup is restored into an HSM. The settings of this machine then count more than those of the backup.</summary>
+    /// <summary>Lets this machine's settings win over those of a backup. Call this before the restore.</summary>
     /// <param name="isTrial">Whether to leave out the backup's stores for backups and its audit settings.</param>
     public void PrepareRestore(string cluster, bool isTrial) => Records(cluster).Files.BeginRestore(isTrial);
 
@@ -38,14 +38,13 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     public void Set(SharedSetting setting, JsonNode? value, Action write)
     {
         var merge = setting is RepositorySetting ? OfClusters(_ => true).FirstOrDefault() : OfKms;
-        if (merge is not null)
+        if (merge is null)
         {
-            merge.Set(setting, value, write);
+            write(); // This machine has no cluster that could store the setting.
+            return;
         }
-        else
-        {
-            write();
-        }
+
+        merge.Set(setting, value, write);
     }
 
     /// <summary>Gives a setting of the KMS the deployment's value if it has none here, without waiting for the servers to do that.</summary>
@@ -96,12 +95,12 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     }
 
     /// <summary>Returns the settings that are invalid, not committed, in conflict, or not in effect.</summary>
-    /// <param name="serves">Whether an HSM of this machine serves a cluster. Other clusters are not asked.</param>
-    public Finding[] Check(DateTimeOffset now, Func<string, bool> serves)
+    /// <param name="isServed">Whether an HSM of this machine serves a cluster. Other clusters are not asked.</param>
+    public Finding[] Check(DateTimeOffset now, Func<string, bool> isServed)
     {
-        return [.. OfClusters(serves).Append(OfKms).SelectMany(FindingsOf).Distinct()];
+        return [.. OfClusters(isServed).Append(OfKms).SelectMany(CheckMerge).Distinct()];
 
-        Finding[] FindingsOf(SettingMerge merge)
+        Finding[] CheckMerge(SettingMerge merge)
         {
             try
             {
@@ -109,7 +108,7 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
             }
             catch (Exception failed) when (SettingMerge.IsFailure(failed))
             {
-                return []; // The state of the endpoint or of the KMS names the file.
+                return []; // The status of the endpoint or of the KMS already reports the damaged file.
             }
         }
     }
@@ -137,15 +136,15 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
             return clusters;
         }
 
-        var ofKms = ClusterOfKms();
-        return clusters.OrderBy(records => !records.HasOtherMachines).ThenBy(records => records.Cluster != ofKms);
+        var kmsCluster = ClusterOfKms();
+        return clusters.OrderBy(records => !records.HasOtherMachines).ThenBy(records => records.Cluster != kmsCluster);
     }
 
     // Returns a merge for each cluster whose id is included. The main cluster comes first.
-    private IEnumerable<SettingMerge> OfClusters(Func<string, bool> includes) =>
+    private IEnumerable<SettingMerge> OfClusters(Func<string, bool> includesCluster) =>
         ListClusters()
             .Select((records, index) => (Records: records, IsMain: index == 0))
-            .Where(cluster => includes(cluster.Records.Cluster))
+            .Where(cluster => includesCluster(cluster.Records.Cluster))
             .Select(cluster => OfCluster(cluster.Records, cluster.IsMain));
 
     private SettingMerge OfCluster(ClusterRecords cluster, bool isMain) =>

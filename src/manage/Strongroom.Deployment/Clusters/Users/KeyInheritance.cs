@@ -11,7 +11,7 @@ public static class KeyInheritance
 {
     private const int MaxNamed = 10;
 
-    /// <summary>Describes the user's objects whose label or id the new owner's objects have too, or null.</summary>
+    /// <summary>Warns of objects that share a label or id with the new owner's. Returns null for none.</summary>
     /// <exception cref="HsmRefusedException">One of the users does not exist.</exception>
     public static async Task<string?> FindConflictAsync(HsmClient admin, string name, string newOwner, CancellationToken cancel)
     {

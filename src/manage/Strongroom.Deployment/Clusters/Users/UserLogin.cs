@@ -6,7 +6,7 @@ namespace Strongroom.Deployment.Clusters.Users;
 /// <summary>Logs in to a cluster of this deployment. Users with a second factor are supported.</summary>
 public static class UserLogin
 {
-    /// <param name="passwords">The forms of the password.</param>
+    /// <param name="passwords">The encodings in which the typed password may have been stored.</param>
     /// <param name="sign">Signs a challenge. Called if the user has a second factor.</param>
     public static async Task<HsmClient> LoginAsync(
         ClusterControl clusters,
@@ -28,13 +28,13 @@ public static class UserLogin
         CancellationToken cancel
     )
     {
-        var type = role == Role.CryptoUser ? UserType.User : UserType.So;
+        var userType = role == Role.CryptoUser ? UserType.User : UserType.So;
         try
         {
             var hasSecondFactor = (await client.ListUsersAsync(cancel)).Any(user =>
                 user.MultiFactor && user.Role == (ulong)role && string.Equals(user.Name, name, StringComparison.OrdinalIgnoreCase)
             );
-            Func<byte[], Task> login = hasSecondFactor ? WithSignatureAsync : WithPasswordAsync;
+            Func<byte[], Task> login = hasSecondFactor ? LoginWithSignatureAsync : LoginWithPasswordAsync;
             await PasswordForms.TryAsync(client, passwords, TypedText.FormsOf, login, cancel);
             return client;
         }
@@ -44,16 +44,17 @@ public static class UserLogin
             throw;
         }
 
-        Task WithPasswordAsync(byte[] password) => client.LoginAsync(type, name, password, cancel);
+        Task LoginWithPasswordAsync(byte[] password) => client.LoginAsync(userType, name, password, cancel);
 
-        async Task WithSignatureAsync(byte[] password)
+        async Task LoginWithSignatureAsync(byte[] password)
         {
-            var challenge = await client.BeginMfaLoginAsync(type, name, cancel);
-            await client.LoginWithMfaAsync(type, name, password, challenge, await sign(challenge), cancel);
+            var challenge = await client.BeginMfaLoginAsync(userType, name, cancel);
+            await client.LoginWithMfaAsync(userType, name, password, challenge, await sign(challenge), cancel);
         }
     }
 
-    /// <summary>An auditor logs in like an admin. The HSM refuses an auditor's changes, but a command can have effects before it asks the HSM.</summary>
+    /// <summary>Refuses an auditor, who logs in like an admin.</summary>
+    /// <remarks>The HSM refuses an auditor's changes too, but a command can have effects before it asks.</remarks>
     public static async Task RequireAdminAsync(HsmClient client, string name, CancellationToken cancel)
     {
         if ((await client.ListUsersAsync(cancel)).Any(user => user.Role == (ulong)Role.Auditor && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))

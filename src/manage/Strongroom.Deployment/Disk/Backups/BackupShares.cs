@@ -22,8 +22,8 @@ public sealed record BackupShares(string Set, int Threshold)
                 return null;
             }
 
-            var set = JsonNode.Parse(frames.Slice(sizeof(uint), (int)length))?["set"];
-            return set?["id"] is { } id && set["threshold"] is { } threshold ? new(id.GetValue<string>(), threshold.GetValue<int>()) : null;
+            var shareSet = JsonNode.Parse(frames.Slice(sizeof(uint), (int)length))?["set"];
+            return shareSet?["id"] is { } id && shareSet["threshold"] is { } threshold ? new(id.GetValue<string>(), threshold.GetValue<int>()) : null;
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or ArgumentException)
         {

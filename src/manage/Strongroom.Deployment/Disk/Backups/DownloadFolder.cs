@@ -75,7 +75,7 @@ internal sealed class DownloadFolder(string folder)
         }
     }
 
-    // The root key is in plaintext, so it must not stay after a failure. The next run fetches everything again, and needs only the skipped list.
+    // Deletes all files but the skipped list, which the next run needs. The plaintext root key must not stay.
     public void DeleteDownloads()
     {
         if (!Directory.Exists(folder))

@@ -35,7 +35,7 @@ internal sealed record ExpiryRequest(string Backup, DateTimeOffset Asked, DateTi
         try
         {
             return File.ReadAllText(file).Trim().Split(' ') is ["1", var asked, var due, var scope]
-                ? new(Path.GetFileNameWithoutExtension(file), Time(asked), Time(due), scope == "last")
+                ? new(Path.GetFileNameWithoutExtension(file), ParseTime(asked), ParseTime(due), scope == "last")
                 : null;
         }
         catch (Exception unusable) when (unusable is FileNotFoundException or FormatException or OverflowException or ArgumentOutOfRangeException)
@@ -43,6 +43,6 @@ internal sealed record ExpiryRequest(string Backup, DateTimeOffset Asked, DateTi
             return null;
         }
 
-        static DateTimeOffset Time(string seconds) => DateTimeOffset.FromUnixTimeSeconds(long.Parse(seconds, CultureInfo.InvariantCulture));
+        static DateTimeOffset ParseTime(string seconds) => DateTimeOffset.FromUnixTimeSeconds(long.Parse(seconds, CultureInfo.InvariantCulture));
     }
 }

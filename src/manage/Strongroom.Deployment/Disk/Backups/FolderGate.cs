@@ -20,7 +20,11 @@ internal sealed class FolderGate(Action touch)
     {
         lock (_lock)
         {
-            _touching = _touching.IsCompleted ? Task.Run(touch, CancellationToken.None) : _touching;
+            if (_touching.IsCompleted)
+            {
+                _touching = Task.Run(touch, CancellationToken.None);
+            }
+
             return _touching.WaitAsync(cancel);
         }
     }
@@ -34,7 +38,7 @@ internal sealed class FolderGate(Action touch)
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            // That is an answer too. The request gets the same error.
+            // An error also shows that the mount answers. The caller's own request will get the same error.
         }
     }
 }

@@ -11,7 +11,7 @@ internal sealed class FolderRepository(string folder, bool isMarked = false) : I
 
     private const string Draft = ".storing";
 
-    // No upload lasts that long. The draft is from a process that was killed.
+    // No upload lasts this long, so an older draft is from a process that was killed.
     private static readonly TimeSpan DraftIsLeftAfter = TimeSpan.FromDays(2);
 
     public static bool Exists(RegionRecord repository) => Directory.Exists(repository.Store);
@@ -63,7 +63,7 @@ internal sealed class FolderRepository(string folder, bool isMarked = false) : I
 
     public async Task PutAsync(string name, Stream content, CancellationToken cancel)
     {
-        // Another machine may write the same name at the same time.
+        // The draft's name is random, because another machine may write the same file at the same time.
         var draft = Path.Combine(RequireMounted(), $"{name}.{ResourceName.Draw()}{Draft}");
         try
         {
@@ -83,7 +83,8 @@ internal sealed class FolderRepository(string folder, bool isMarked = false) : I
             throw;
         }
 
-        foreach (var oldDraft in Directory.GetFiles(folder, "*" + Draft).Where(file => DateTime.UtcNow - File.GetLastWriteTimeUtc(file) > DraftIsLeftAfter))
+        var drafts = Directory.GetFiles(folder, "*" + Draft);
+        foreach (var oldDraft in drafts.Where(file => DateTime.UtcNow - File.GetLastWriteTimeUtc(file) > DraftIsLeftAfter))
         {
             File.Delete(oldDraft);
         }
@@ -133,11 +134,11 @@ internal sealed class FolderRepository(string folder, bool isMarked = false) : I
             }
         });
 
-    private static void TrySetMode(Action set)
+    private static void TrySetMode(Action setMode)
     {
         try
         {
-            set();
+            setMode();
         }
         catch (UnauthorizedAccessException)
         {

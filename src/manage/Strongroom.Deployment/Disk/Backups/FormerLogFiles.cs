@@ -14,7 +14,7 @@ internal sealed record FormerLogFiles(string Folder)
 
     public static FormerLogFiles[] In(Layout layout, string region) => [.. ListAll(layout, region).Where(files => File.Exists(files.RecordFile))];
 
-    /// <summary>Saves the access to a region's logs before its repository or key changes, if they need it.</summary>
+    /// <summary>Saves the location and key of a region's logs, if the next repository or key is another one.</summary>
     public static void Add(Layout layout, string region, (RegionRecord Record, string Key) former, (RegionRecord Record, string Key) next)
     {
         var isFolderGone = former.Record.Bucket is null && !FolderRepository.Exists(former.Record);

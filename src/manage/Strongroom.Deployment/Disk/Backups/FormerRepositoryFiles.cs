@@ -7,10 +7,8 @@ using Strongroom.Deployment.Backups.Uploads;
 
 namespace Strongroom.Deployment.Disk.Backups;
 
-/// <summary>
-/// Lists a region's former repositories. Each has a file former-….json until its backups are copied, and then
-/// copied-….json until it has no originals.
-/// </summary>
+/// <summary>Lists a region's former repositories, with one file for each.</summary>
+/// <remarks>It is former-….json until the backups are copied, then copied-….json until no original is left.</remarks>
 internal sealed class FormerRepositoryFiles(Layout layout, string region)
 {
     private const string Uncopied = "former-";
@@ -36,11 +34,12 @@ internal sealed class FormerRepositoryFiles(Layout layout, string region)
     public IDisposable Lock() => FileLock.Take(Path.Combine(_folder, "moving.lock"));
 
     /// <summary>Records that a former repository is copied, and which original backups it still has.</summary>
-    public void NoteCopied(string pending, RegionRecord former, string[] originals)
+    public void NoteCopied(string pendingFile, RegionRecord former, string[] originals)
     {
-        var list = FileOf(Copied, former);
-        Write(list, new(former, [.. originals.Union(File.Exists(list) ? ReadOriginals(list).Backups : [])]));
-        File.Delete(pending);
+        var listFile = FileOf(Copied, former);
+        var alreadyListed = File.Exists(listFile) ? ReadOriginals(listFile).Backups : [];
+        Write(listFile, new Originals(former, [.. originals.Union(alreadyListed)]));
+        File.Delete(pendingFile);
     }
 
     /// <summary>The path of a backup on its way between two repositories.</summary>
@@ -72,9 +71,9 @@ internal sealed class FormerRepositoryFiles(Layout layout, string region)
         return originals;
     }
 
-    private string FileOf(string state, RegionRecord repository)
+    private string FileOf(string prefix, RegionRecord repository)
     {
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(JsonSerializer.Serialize(repository, RegionJson.Default.RegionRecord) + "\n"));
-        return Path.Combine(_folder, $"{state}{Convert.ToHexStringLower(hash)[..8]}.json");
+        return Path.Combine(_folder, $"{prefix}{Convert.ToHexStringLower(hash)[..8]}.json");
     }
 }

@@ -7,10 +7,8 @@ using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Disk.Backups;
 
-/// <summary>
-/// DIR/regions/REGION: the region's backups while they are being written, the location of the backup repository, and the key that all deployments share that use
-/// this repository.
-/// </summary>
+/// <summary>DIR/regions/REGION: the backups that are being written, and the repository's location and key.</summary>
+/// <remarks>All deployments that use the repository share that key.</remarks>
 public sealed class RegionFiles(Layout layout)
 {
     private const string Copying = ".copying";
@@ -40,9 +38,9 @@ public sealed class RegionFiles(Layout layout)
             return region;
         }
 
-        var stored = Stored;
-        var firstOrNull = stored.Count == 0 ? null : stored[0];
-        return stored.Count > 1 && stored.Contains(HomeRegion) ? HomeRegion : firstOrNull;
+        var candidates = Stored;
+        var firstOrNull = candidates.Count == 0 ? null : candidates[0];
+        return candidates.Count > 1 && candidates.Contains(HomeRegion) ? HomeRegion : firstOrNull;
     }
 
     /// <summary>Returns the region whose repository has a backup, or will get it. Returns null if it stays in DIR.</summary>
@@ -82,7 +80,7 @@ public sealed class RegionFiles(Layout layout)
         DeploymentFile.Read(layout).Clusters.Where(cluster => TargetOf(RegionOf(cluster)) == region).Select(cluster => cluster.Cluster);
 
     /// <summary>Sets a region's repository on this machine. Call <see cref="FormerRepositories.CopyToAsync"/> afterwards.</summary>
-    /// <param name="hasLogs">Whether the repository is the former one under another name, or a copy of it.</param>
+    /// <param name="hasLogs">Whether the repository already has the logs: it is the former one or a copy.</param>
     internal void Replace(string region, RegionRecord record, string key, bool hasLogs = false)
     {
         Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
@@ -213,13 +211,13 @@ public sealed class RegionFiles(Layout layout)
             select id,
         ];
 
-    internal FoundBackup[] FindBackups(IReadOnlySet<string> known) =>
+    internal FoundBackup[] FindBackups(IReadOnlySet<string> knownIds) =>
         [
             .. from region in ListRegions()
             where Directory.Exists(layout.RegionBackups(region))
             from file in new DirectoryInfo(layout.RegionBackups(region)).EnumerateFiles("backup-*" + RegionUpload.Ending)
             let id = file.Name[..^RegionUpload.Ending.Length]
-            where !known.Contains(id) && ResourceName.IsOf(id, "backup-")
+            where !knownIds.Contains(id) && ResourceName.IsOf(id, "backup-")
             let backup = BackupFile.ReadOrNull(file.FullName)
             where backup is not null
             select new FoundBackup(id, region, backup, file.Length, backup.Made ?? file.LastWriteTimeUtc)
@@ -247,7 +245,7 @@ public sealed class RegionFiles(Layout layout)
         }
     }
 
-    // A region without a repository of its own has had its logs in the deployment's repository.
+    // Saves where the region's logs were until now. That may be another region's repository, if it had none itself.
     private void KeepFormerLogAccess(string region, RegionRecord record, string key)
     {
         try

@@ -2,10 +2,8 @@ using Strongroom.Deployment.Backups.Catalog;
 
 namespace Strongroom.Deployment.Disk.Backups;
 
-/// <summary>
-/// DIR/backup-keys: copies of the root keys that open the backups of the CloudHSM API. They are kept after the HSMs were deleted. An HSM with a passphrase has
-/// no such key.
-/// </summary>
+/// <summary>DIR/backup-keys: copies of the root keys that open the backups of the CloudHSM API.</summary>
+/// <remarks>The copies outlive their HSMs. An HSM with a passphrase has no such key.</remarks>
 public sealed class RootKeyCopies(Layout layout)
 {
     public string FileOf(string hsm) => layout.RootKeyCopy(hsm);
@@ -30,8 +28,8 @@ public sealed class RootKeyCopies(Layout layout)
     {
         if (Directory.Exists(folder))
         {
-            var makers = ReadBackupsBelow(folder).Select(backup => backup?.Hsm).ToHashSet();
-            Keep(hsms.Where(hsm => makers.Contains(hsm.Hsm)));
+            var hsmsWithBackups = ReadBackupsBelow(folder).Select(backup => backup?.Hsm).ToHashSet();
+            Keep(hsms.Where(hsm => hsmsWithBackups.Contains(hsm.Hsm)));
         }
     }
 
@@ -49,7 +47,7 @@ public sealed class RootKeyCopies(Layout layout)
         File.Exists(FileOf(hsm)) ? await File.ReadAllBytesAsync(FileOf(hsm), cancel) : null;
 
     // Shreds the copies that no HSM, kept backup or backup file needs. A backup without its key would be lost.
-    internal void DeleteUnused(IEnumerable<BackupEntry> kept)
+    internal void DeleteUnused(IEnumerable<BackupEntry> keptBackups)
     {
         if (!Directory.Exists(layout.BackupKeys) || !Directory.Exists(layout.Regions))
         {
@@ -62,13 +60,13 @@ public sealed class RootKeyCopies(Layout layout)
             return; // A file that can't be read may need any of the keys.
         }
 
-        var used = backups
+        var usedKeyFiles = backups
             .Select(backup => backup!.Hsm)
             .Concat(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Hsm))
-            .Concat(kept.Select(backup => backup.Hsm).OfType<string>())
+            .Concat(keptBackups.Select(backup => backup.Hsm).OfType<string>())
             .Select(FileOf)
             .ToHashSet();
-        foreach (var key in Directory.GetFiles(layout.BackupKeys).Where(key => !used.Contains(key)))
+        foreach (var key in Directory.GetFiles(layout.BackupKeys).Where(key => !usedKeyFiles.Contains(key)))
         {
             PrivateFile.Shred(key);
         }

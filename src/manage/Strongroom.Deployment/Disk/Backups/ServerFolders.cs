@@ -51,29 +51,29 @@ internal sealed class ServerFolders(Layout layout)
             .Where(File.Exists)
             .Select(file => new WireBackupFile(Path.GetRelativePath(layout.Root, file), file));
 
-    /// <summary>Whether the list lacks a file that the KMS has created since, and that a restore needs.</summary>
-    public bool HasLateFile(WireBackupFile[] listed) => _kms.LateFiles.Where(File.Exists).Any(late => listed.All(file => file.Path != late));
+    /// <summary>Whether the KMS has created a file that a restore needs after this list was made.</summary>
+    public bool HasLateFile(WireBackupFile[] listed) => _kms.LateFiles.Where(File.Exists).Any(lateFile => listed.All(file => file.Path != lateFile));
 
     /// <summary>Moves these folders and the copy of the KMS's anchor into a new folder, and returns its path.</summary>
-    public string MoveAside(string[] taken, TimeProvider time)
+    public string MoveAside(string[] folderNames, TimeProvider time)
     {
-        var aside = Enumerable
+        var target = Enumerable
             .InfiniteSequence(time.GetUtcNow().ToUnixTimeSeconds(), 1)
             .Select(unixTime => Path.Combine(layout.Root, $"before-restore-{unixTime}"))
             .First(folder => !Path.Exists(folder));
-        Directory.CreateDirectory(aside, PrivateFile.OwnerOnlyDirectory);
+        Directory.CreateDirectory(target, PrivateFile.OwnerOnlyDirectory);
         if (File.Exists(_kms.AnchorCopy))
         {
-            File.Move(_kms.AnchorCopy, Path.Combine(aside, Path.GetFileName(_kms.AnchorCopy)));
+            File.Move(_kms.AnchorCopy, Path.Combine(target, Path.GetFileName(_kms.AnchorCopy)));
         }
 
-        foreach (var folder in taken)
+        foreach (var folder in folderNames)
         {
-            Directory.Move(Path.Combine(layout.Root, folder), Path.Combine(aside, folder));
+            Directory.Move(Path.Combine(layout.Root, folder), Path.Combine(target, folder));
         }
 
         _endpoint.Records.Invalidate();
-        DiskSync.Directory(aside);
-        return aside;
+        DiskSync.Directory(target);
+        return target;
     }
 }

@@ -10,12 +10,12 @@ public sealed record StoredBackup(string Cluster, long Bytes, DateTimeOffset Wri
     /// <summary>The backups that commands and the CloudHSM API made, including copies in other regions and in repositories outside DIR.</summary>
     public static IEnumerable<StoredBackup> All(Layout layout)
     {
-        var ofRegions = IfPresent.ListFolders(layout.Regions).Select(region => Path.Combine(region, "backups"));
-        var folders = ofRegions.Prepend(layout.Backups).Where(Directory.Exists);
+        var regionFolders = IfPresent.ListFolders(layout.Regions).Select(region => Path.Combine(region, "backups"));
+        var folders = regionFolders.Prepend(layout.Backups).Where(Directory.Exists);
         var local = folders.SelectMany(folder => new DirectoryInfo(folder).EnumerateFiles()).Select(Read);
         var regions = new RegionFiles(layout);
-        var own = new ApiRecordFile(layout).Read().Backups.Where(backup => !backup.IsForeign);
-        var uploaded = own.Where(backup => regions.RepositoryOf(backup) is not null && !regions.HasFileOf(backup));
+        var ownBackups = new ApiRecordFile(layout).Read().Backups.Where(backup => !backup.IsForeign);
+        var uploaded = ownBackups.Where(backup => regions.RepositoryOf(backup) is not null && !regions.HasFileOf(backup));
         return local.OfType<StoredBackup>().Concat(uploaded.Select(backup => new StoredBackup(backup.Content, backup.Bytes, backup.Created)));
     }
 

@@ -12,6 +12,7 @@ internal sealed class TrialHsmFolder(Layout layout)
     /// <summary>Returns null if a test is running.</summary>
     public IDisposable? TryLock() => ChangeLock.TryOpenExclusively(Root + ".lock");
 
+    /// <summary>Whether the folder exists although no test runs. A test can end before the lock is taken.</summary>
     public bool IsLeftBehind()
     {
         using var heldLock = Exists ? TryLock() : null;

@@ -3,10 +3,8 @@ using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Deployment.Disk.Clients;
 
-/// <summary>
-/// DIR/client/env. With this file, applications of any user find the cluster and the endpoint for AWS clients. It contains no secrets. Each application adds
-/// its own PIN or access key.
-/// </summary>
+/// <summary>DIR/client/env, with which applications of any user find the cluster and the AWS endpoint.</summary>
+/// <remarks>It contains no secrets. Each application adds its own PIN or access key.</remarks>
 internal static class ApplicationEnvironment
 {
     private static string PathIn(Layout layout) => Path.Combine(layout.Client, "env");

@@ -41,16 +41,16 @@ internal static class BundleFiles
 
     public static void Write(string file, Bundle bundle) => PrivateFile.Write(file, ToText(bundle));
 
-    /// <summary>Writes <c>present</c> into the file, but only if the file still contains <c>given</c>.</summary>
-    public static void Update(string file, Bundle given, Bundle present)
+    /// <summary>Replaces the bundle in a file, but only if the file still contains the expected one.</summary>
+    public static void Update(string file, Bundle expected, Bundle updated)
     {
-        var named = new FileInfo(Path.GetFullPath(file));
-        var target = named.ResolveLinkTarget(returnFinalTarget: true) ?? named;
+        var fileOrLink = new FileInfo(Path.GetFullPath(file));
+        var target = fileOrLink.ResolveLinkTarget(returnFinalTarget: true) ?? fileOrLink;
 
-        // A pipe has no length, and can be read only once.
-        if (target is FileInfo { Exists: true, Length: > 0 } && Read(target.FullName).IsSame(given))
+        // The length test excludes a pipe, which can be read only once.
+        if (target is FileInfo { Exists: true, Length: > 0 } && Read(target.FullName).IsSame(expected))
         {
-            DurableFile.Update(target.FullName, Encoding.UTF8.GetBytes(ToText(present)));
+            DurableFile.Update(target.FullName, Encoding.UTF8.GetBytes(ToText(updated)));
         }
     }
 

@@ -54,7 +54,8 @@ internal sealed class ClientFolder(Layout layout)
         DurableFile.Publish(Learned, Encoding.UTF8.GetBytes(content.ToJsonString() + "\n"));
     }
 
-    /// <summary>A cluster's keys and addresses, as local programs know them. Null if the configuration does not follow it, or is damaged.</summary>
+    /// <summary>Reads a cluster's keys and addresses, as local programs know them.</summary>
+    /// <returns>Null if the configuration is damaged, or does not follow the cluster's planned changes.</returns>
     public ClusterFacts? ReadFacts(string cluster)
     {
         try

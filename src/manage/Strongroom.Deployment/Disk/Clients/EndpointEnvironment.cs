@@ -65,7 +65,7 @@ public static class EndpointEnvironment
         if (DevelopmentRecord.Exists(layout) && DevelopmentMode.IsOn(layout))
         {
             // Development uses a dummy key. A real one is verified, so it would fail with a test's dummy session token.
-            Write(layout, endpoint.Url, endpoint.Region, ("test", "test"), ChosenServices(DevelopmentRecord.Read(layout)));
+            Write(layout, endpoint.Url, endpoint.Region, key: ("test", "test"), ChosenServices(DevelopmentRecord.Read(layout)));
             return;
         }
 
@@ -136,9 +136,9 @@ public static class EndpointEnvironment
         var files = new EndpointFiles(layout);
         var endpoint = files.Read() ?? throw EndpointFiles.Missing(layout);
         var usesShell = UsesShell(files, endpoint, shell);
-        return KmsAccess.Read(usesShell ? OfShell : Variables(layout).GetValueOrDefault);
+        return KmsAccess.Read(usesShell ? ReadShellVariable : Variables(layout).GetValueOrDefault);
 
-        string? OfShell(string name) =>
+        string? ReadShellVariable(string name) =>
             name switch
             {
                 "AWS_ENDPOINT_URL_KMS" => endpoint.Url,
@@ -160,6 +160,7 @@ public static class EndpointEnvironment
         return Array.Find(CredentialVariables, name => !string.IsNullOrEmpty(shell(name)));
     }
 
+    // Whether the shell's access key is meant for this deployment, or there is no administrator's key to use instead.
     private static bool UsesShell(EndpointFiles files, EndpointRecord endpoint, Func<string, string?> shell)
     {
         if (AdministratorKey(files) is null)
@@ -167,27 +168,27 @@ public static class EndpointEnvironment
             return true;
         }
 
-        if (shell("AWS_ACCESS_KEY_ID") is not { Length: > 0 } id)
+        if (shell("AWS_ACCESS_KEY_ID") is not { Length: > 0 } accessKeyId)
         {
             return false;
         }
 
         string?[] urls = [shell("AWS_ENDPOINT_URL"), shell("AWS_ENDPOINT_URL_KMS")];
-        var ownKeys = files.Identities.Read().Record.Users.SelectMany(user => user.Keys);
-        return urls.Any(url => url == endpoint.Url || IsOtherName(endpoint, url)) || ownKeys.Any(key => key.Id == id);
+        var deploymentKeys = files.Identities.Read().Record.Users.SelectMany(user => user.Keys);
+        return urls.Any(url => url == endpoint.Url || IsOtherName(endpoint, url)) || deploymentKeys.Any(key => key.Id == accessKeyId);
     }
 
     // Whether the URL has one of the endpoint's other names, such as its load balancer's.
     private static bool IsOtherName(EndpointRecord endpoint, string? url)
     {
-        if (endpoint.IsOfDrill || !Uri.TryCreate(url, UriKind.Absolute, out var named))
+        if (endpoint.IsOfDrill || !Uri.TryCreate(url, UriKind.Absolute, out var uri))
         {
             return false;
         }
 
         // At any other port, a name such as localhost may lead to another KMS.
-        var isUsualPort = named.Port == endpoint.Port || named.IsDefaultPort;
-        return isUsualPort && endpoint.AllNames.Contains(named.IdnHost, StringComparer.OrdinalIgnoreCase);
+        var isUsualPort = uri.Port == endpoint.Port || uri.IsDefaultPort;
+        return isUsualPort && endpoint.AllNames.Contains(uri.IdnHost, StringComparer.OrdinalIgnoreCase);
     }
 
     // Null if the requests of all services go to the endpoint.

@@ -1,9 +1,7 @@
 namespace Strongroom.Deployment.Disk.Clients;
 
-/// <summary>
-/// The files that clients read if no variable names their configuration. They are links, so a repeated `connect`
-/// updates them too.
-/// </summary>
+/// <summary>The files that clients read if no variable names their configuration.</summary>
+/// <remarks>They are links, so a repeated `connect` updates them too.</remarks>
 /// <param name="folder">Only tests choose another folder.</param>
 public sealed class MachineDefault(string folder = MachineDefault.UsualFolder)
 {
@@ -48,7 +46,7 @@ public sealed class MachineDefault(string folder = MachineDefault.UsualFolder)
         }
     }
 
-    // Daemons run as other users, so root's umask must not close the new folders.
+    // Creates a folder and its parents. All users can enter them whatever root's umask is, so that daemons can too.
     private static void CreateFolder(string path)
     {
         if (!Directory.Exists(path))

@@ -40,7 +40,6 @@ public static class ShellEnvironment
         unset STRONGROOM_EARLIER
         """;
 
-    /// <summary>Writes DIR/env.</summary>
     /// <param name="pin"><c>user:password</c> of the crypto user as which applications log in. If null, the user of the file must set it.</param>
     /// <param name="endpoint">On a client: the lines for AWS's clients, so that access to this file is enough for an application.</param>
     public static void Write(Layout layout, string tokenLabel, string? pin, string[]? endpoint = null)
@@ -78,8 +77,9 @@ public static class ShellEnvironment
     /// <summary>Returns the DIR for which DIR/env was written. Null without DIR/env.</summary>
     internal static string? FindRoot(Layout layout) => FindValue(IfPresent.ReadLines(layout.EnvironmentFile), DirectoryLine);
 
-    internal static string? FindValue(string[] lines, string start) =>
-        Array.Find(lines, line => line.StartsWith(start, StringComparison.Ordinal)) is { } found ? Unquote(found[start.Length..]) : null;
+    /// <summary>Returns the unquoted rest of the first line with this prefix, or null.</summary>
+    internal static string? FindValue(string[] lines, string prefix) =>
+        Array.Find(lines, line => line.StartsWith(prefix, StringComparison.Ordinal)) is { } match ? Unquote(match[prefix.Length..]) : null;
 
     /// <summary>Updates the paths of DIR and the programs in DIR/env and DIR/client/env, if DIR/env exists.</summary>
     /// <remarks>Also adds the lines that files of earlier releases lack. Everything else stays.</remarks>
@@ -92,7 +92,8 @@ public static class ShellEnvironment
 
         var lines = File.ReadAllLines(layout.EnvironmentFile);
         var paths = PathLines(layout);
-        string[] updated = [.. lines.Select(line => paths.FirstOrDefault(path => line.StartsWith(path.Begins, StringComparison.Ordinal)).Line ?? line)];
+        string UpdatePath(string line) => paths.FirstOrDefault(path => line.StartsWith(path.Begins, StringComparison.Ordinal)).Line ?? line;
+        var updated = Array.ConvertAll(lines, UpdatePath);
         if (!updated.Contains(EarlierLine))
         {
             var index = Array.FindIndex(updated, line => line.StartsWith(DirectoryLine, StringComparison.Ordinal));

@@ -3,10 +3,8 @@ using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Disk.Clusters;
 
-/// <summary>
-/// A cluster's one-time activation code, for commands that create a cluster and activate it later. The HSM shows the code only once, so it
-/// is stored in DIR/customer until the activation.
-/// </summary>
+/// <summary>A cluster's one-time activation code, for commands that create a cluster and activate it later.</summary>
+/// <remarks>The HSM shows the code only once, so it is stored in DIR/customer until the activation.</remarks>
 public sealed class ActivationCode(Layout layout)
 {
     private string PathOfCode => Path.Combine(layout.Customer, "activation-code");

@@ -54,11 +54,11 @@ public static class ApprovalKeyFile
         }
     }
 
-    private static byte[] Decrypt(string path, byte[] encrypted, Func<byte[][]>[] sources)
+    private static byte[] Decrypt(string path, byte[] encrypted, Func<byte[][]>[] passphraseSources)
     {
-        foreach (var source in sources)
+        foreach (var getPassphrases in passphraseSources)
         {
-            if (Decrypt(encrypted, source()) is { } key)
+            if (TryPassphrasesAndClear(encrypted, getPassphrases()) is { } key)
             {
                 return key;
             }
@@ -67,7 +67,7 @@ public static class ApprovalKeyFile
         throw new RefusalException($"The passphrase does not open {path}.");
     }
 
-    private static byte[]? Decrypt(byte[] encrypted, byte[][] passphrases)
+    private static byte[]? TryPassphrasesAndClear(byte[] encrypted, byte[][] passphrases)
     {
         try
         {

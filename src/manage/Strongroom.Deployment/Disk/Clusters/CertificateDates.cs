@@ -28,6 +28,7 @@ public static class CertificateDates
 
     private static Validity[] Read(string file) => Parse(() => new FileInfo(file).Length <= MaxFileBytes ? SavedText.ReadPemFile(file) : "");
 
+    // Returns the validity of each certificate, or none if the text can't be read or parsed. The result is cached.
     private static Validity[] Parse(Func<string> readPem)
     {
         var certificates = new X509Certificate2Collection();

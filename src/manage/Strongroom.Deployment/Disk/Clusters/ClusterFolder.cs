@@ -24,11 +24,14 @@ internal sealed class ClusterFolder(Layout layout, ClusterId cluster)
     public void WriteTrustAnchor(string pem) => PrivateFile.Write(TrustAnchorFile, pem, PrivateFile.Everyone);
 
     /// <summary>Returns the existing folders of the cluster's HSMs, and then this folder.</summary>
-    public IEnumerable<string> ListWithHsmFolders(HsmRecord[] own, HsmRecord[] others)
+    public IEnumerable<string> ListWithHsmFolders(HsmRecord[] clusterHsms, HsmRecord[] otherHsms)
     {
         // After an interrupted deletion, strongroom.json no longer lists the HSMs. They are found by their settings, which still name the store.
-        var unlisted = Directory.GetDirectories(layout.Hsms).Except(others.Select(FolderOf)).Where(folder => ClusterStore.ClusterOf(folder) == cluster.Value);
-        return own.Select(FolderOf).Union(unlisted).Append(layout.Cluster(cluster)).Where(Directory.Exists);
+        var unlisted = Directory
+            .GetDirectories(layout.Hsms)
+            .Except(otherHsms.Select(FolderOf))
+            .Where(folder => ClusterStore.ClusterOf(folder) == cluster.Value);
+        return clusterHsms.Select(FolderOf).Union(unlisted).Append(layout.Cluster(cluster)).Where(Directory.Exists);
     }
 
     private string FolderOf(HsmRecord hsm) => layout.Hsm(hsm.Id);

@@ -13,7 +13,8 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     /// The location for hsm.json of a new HSM. If the cluster uses an etcd that <c>up</c> does not run, the location comes from hsm.json of the cluster's other
     /// HSMs, because etcd's addresses may have been changed there.
     /// </summary>
-    public string Location => cluster.Etcd is { } members ? new OwnEtcdFiles(layout, Id).AccessTo(members).StoreOf(Id) : ForeignEtcd ?? layout.Store(Id);
+    public string Location =>
+        cluster.Etcd is { } members ? new OwnEtcdFiles(layout, cluster.Id).AccessTo(members).StoreOf(cluster.Id) : ForeignEtcd ?? layout.Store(cluster.Id);
 
     /// <summary>HOST:PORT of each member of the etcd. Empty if the records are in SQLite.</summary>
     public IReadOnlyList<string> EtcdMembers => MembersIn(Location);
@@ -37,9 +38,9 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     public EtcdAccess? ForeignAccess => ForeignEtcd is { } location ? EtcdAccess.Parse(location) : null;
 
     /// <summary>Whether an HSM's records are in an etcd, so that its cluster may have HSMs on other machines.</summary>
-    internal static bool UsesEtcd(string hsm) => ClusterOf(hsm) is not null && StoreOf(hsm)!.StartsWith(EtcdScheme, StringComparison.Ordinal);
+    internal static bool UsesEtcd(string hsmFolder) => ClusterOf(hsmFolder) is not null && StoreOf(hsmFolder)!.StartsWith(EtcdScheme, StringComparison.Ordinal);
 
-    // The state directory of an HSM whose hsm.json names such an etcd, and the location in that file.
+    // The folder and store location of the first HSM whose hsm.json names an etcd that `up` does not run, or null.
     private (string Hsm, string Store)? ForeignSource
     {
         get
@@ -62,15 +63,13 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
         }
     }
 
-    private ClusterId Id => cluster.Id;
-
     /// <summary>The cluster whose records an HSM uses.</summary>
     /// <returns>Null if the HSM's settings are missing or damaged, or name a location that no command has chosen.</returns>
-    internal static string? ClusterOf(string hsm)
+    internal static string? ClusterOf(string hsmFolder)
     {
         try
         {
-            return StoreOf(hsm) is { } store ? NameIn(store) : null;
+            return StoreOf(hsmFolder) is { } store ? NameIn(store) : null;
         }
         catch (RefusalException)
         {
@@ -82,8 +81,9 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     internal string OfKms(string location) => location.Replace($"/{cluster.Cluster}?", $"/{cluster.Cluster}-kms?", StringComparison.Ordinal);
 
     // The HSM writes this file when members of etcd are replaced.
-    private static string MembersFileOf(string hsm) => Path.Combine(hsm, FollowedAddresses.EtcdFileName);
+    private static string MembersFileOf(string hsmFolder) => Path.Combine(hsmFolder, FollowedAddresses.EtcdFileName);
 
+    // Replaces the MEMBERS in etcd://MEMBERS/… by those that the HSM has learned since.
     private static string WithCurrentMembers(string hsmFolder, string store)
     {
         var slash = store.IndexOf('/', EtcdScheme.Length);
@@ -107,10 +107,10 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
         return location.Split('/') is [.., "clusters", var cluster, _] ? cluster : null;
     }
 
-    // Null if the file does not exist, for example because a deletion was interrupted.
-    internal static string? StoreOf(string hsm)
+    // Reads "store" from hsm.json. Returns null without that file, for example after an interrupted deletion.
+    internal static string? StoreOf(string hsmFolder)
     {
-        var file = Path.Combine(hsm, "hsm.json");
+        var file = Path.Combine(hsmFolder, "hsm.json");
         try
         {
             using var settings = JsonDocument.Parse(IfPresent.ReadText(file) ?? "{}");

@@ -90,11 +90,11 @@ public sealed class CustomerAuthority(string folder)
         try
         {
             using var certificate = X509CertificateLoader.LoadCertificateFromFile(CertificateFile);
-            using var rsa = certificate.GetRSAPublicKey();
-            using var key = rsa is null ? (AsymmetricAlgorithm)ECDsa.Create() : RSA.Create();
+            using var rsaPublicKey = certificate.GetRSAPublicKey();
+            using var key = rsaPublicKey is null ? (AsymmetricAlgorithm)ECDsa.Create() : RSA.Create();
             var pem = File.ReadAllText(KeyFile);
             AuthorityKeyFile.Import(key, pem, passphrase);
-            return key is RSA ofRsa ? certificate.CopyWithPrivateKey(ofRsa) : certificate.CopyWithPrivateKey((ECDsa)key);
+            return key is RSA rsaKey ? certificate.CopyWithPrivateKey(rsaKey) : certificate.CopyWithPrivateKey((ECDsa)key);
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {

@@ -18,47 +18,51 @@ internal sealed class DatedCertificateFiles(Layout layout)
     public IEnumerable<DatedCertificate> OfCluster(DeployedCluster cluster)
     {
         var hsms = Array.FindAll(DeploymentFile.Read(layout).Hsms, hsm => hsm.Cluster == cluster.Cluster);
-        string[] folders = [.. hsms.Select(hsm => layout.Hsm(hsm.Id))];
+        string[] hsmFolders = [.. hsms.Select(hsm => layout.Hsm(hsm.Id))];
 
         // The ceremony's folder is usually offline, so each HSM's folder has copies of its roots' certificates.
-        var hasCopies = folders.Any(folder => File.Exists(CeremonyRoots.RootCertificateFile(folder, RootKind.Owner)));
-        string[] ceremonies = hasCopies ? folders : [.. hsms.Select(hsm => hsm.Ceremony ?? layout.Ceremony)];
+        var hasCopies = hsmFolders.Any(folder => File.Exists(CeremonyRoots.RootCertificateFile(folder, RootKind.Owner)));
+        string[] rootFolders = hasCopies ? hsmFolders : [.. hsms.Select(hsm => hsm.Ceremony ?? layout.Ceremony)];
         return
         [
-            .. Newest(CertificateKind.Cluster, hsms.Select(hsm => new HsmClusterFiles(layout, hsm.Id).CertificateFile)),
-            .. Newest(CertificateKind.CustomerCa, hsms.Select(hsm => new HsmClusterFiles(layout, hsm.Id).TrustAnchorFile)),
-            .. Newest(CertificateKind.OwnerRoot, ceremonies.Select(folder => CeremonyRoots.RootCertificateFile(folder, RootKind.Owner))),
-            .. Newest(CertificateKind.ManufacturerRoot, ceremonies.Select(folder => CeremonyRoots.RootCertificateFile(folder, RootKind.Manufacturer))),
+            .. ReadNewest(CertificateKind.Cluster, hsms.Select(hsm => new HsmClusterFiles(layout, hsm.Id).CertificateFile)),
+            .. ReadNewest(CertificateKind.CustomerCa, hsms.Select(hsm => new HsmClusterFiles(layout, hsm.Id).TrustAnchorFile)),
+            .. ReadNewest(CertificateKind.OwnerRoot, rootFolders.Select(folder => CeremonyRoots.RootCertificateFile(folder, RootKind.Owner))),
+            .. ReadNewest(CertificateKind.ManufacturerRoot, rootFolders.Select(folder => CeremonyRoots.RootCertificateFile(folder, RootKind.Manufacturer))),
         ];
 
         // An HSM that is down still has the certificate from before the last renewal.
-        IEnumerable<DatedCertificate> Newest(CertificateKind kind, IEnumerable<string> copies) =>
-            copies.Where(File.Exists).OrderByDescending(File.GetLastWriteTimeUtc).Take(1).Select(file => Chain(kind, cluster.Cluster, file));
+        IEnumerable<DatedCertificate> ReadNewest(CertificateKind kind, IEnumerable<string> copies) =>
+            copies.Where(File.Exists).OrderByDescending(File.GetLastWriteTimeUtc).Take(1).Select(file => DatedCertificate.OfChain(kind, cluster.Cluster, file));
     }
 
     public IEnumerable<DatedCertificate> OfIdentity(HsmRecord hsm) =>
         from identity in IdentityFiles
         let file = Path.Combine(layout.Hsm(hsm.Id), identity.Name)
         where File.Exists(file)
-        select Chain(identity.Kind, hsm.Hsm, file);
+        select DatedCertificate.OfChain(identity.Kind, hsm.Hsm, file);
 
     public IEnumerable<DatedCertificate> OfReceivers(HsmRecord hsm) =>
         InheritedSettings
             .AuthorityFiles(SavedJson.ReadNode(layout.HsmSettings(hsm.Id)))
-            .Select(file => Authorities(CertificateKind.AuditReceiverCa, hsm.Hsm, file));
+            .Select(file => DatedCertificate.OfAuthorities(CertificateKind.AuditReceiverCa, hsm.Hsm, file));
 
     public DatedCertificate[] OfEtcd(DeployedCluster cluster)
     {
         if (cluster.Etcd is not null)
         {
             var files = new OwnEtcdFiles(layout, cluster.Id).ListCertificates();
-            var dated = files.Select(file => Chain(CertificateKind.OwnEtcd, cluster.Cluster, file));
+            var dated = files.Select(file => DatedCertificate.OfChain(CertificateKind.OwnEtcd, cluster.Cluster, file));
             return [.. dated.OrderBy(certificate => certificate.Expires).Take(1)];
         }
 
         if (cluster.Member is null && new ClusterStore(layout, cluster).ForeignAccess is { } access)
         {
-            return [Authorities(CertificateKind.EtcdCa, cluster.Cluster, access.Ca), Chain(CertificateKind.EtcdClient, cluster.Cluster, access.Certificate)];
+            return
+            [
+                DatedCertificate.OfAuthorities(CertificateKind.EtcdCa, cluster.Cluster, access.Ca),
+                DatedCertificate.OfChain(CertificateKind.EtcdClient, cluster.Cluster, access.Certificate),
+            ];
         }
 
         return [];
@@ -80,14 +84,10 @@ internal sealed class DatedCertificateFiles(Layout layout)
         var clientFile = cluster?["client_cert_hsm_tls_path"] ?? cluster?["client_cert_path"];
         return
         [
-            .. IfSet((string?)caFile, file => Authorities(CertificateKind.ClientTrust, id, file)),
-            .. IfSet((string?)clientFile, file => Chain(CertificateKind.Client, id, file)),
+            .. IfSet((string?)caFile, file => DatedCertificate.OfAuthorities(CertificateKind.ClientTrust, id, file)),
+            .. IfSet((string?)clientFile, file => DatedCertificate.OfChain(CertificateKind.Client, id, file)),
         ];
     }
-
-    private static DatedCertificate Chain(CertificateKind kind, string owner, string file) => DatedCertificate.OfChain(kind, owner, file);
-
-    private static DatedCertificate Authorities(CertificateKind kind, string owner, string file) => DatedCertificate.OfAuthorities(kind, owner, file);
 
     private static DatedCertificate[] IfSet(string? file, Func<string, DatedCertificate> read) => file is { Length: > 0 } ? [read(file)] : [];
 }

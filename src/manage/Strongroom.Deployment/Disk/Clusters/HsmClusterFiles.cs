@@ -57,7 +57,7 @@ internal sealed class HsmClusterFiles(Layout layout, HsmId hsm)
     /// <summary>Returns [backup, HSM, HSM, …] for a stored backup that unknown HSMs have made, or else [].</summary>
     public string[] ReadStrangers() => IfPresent.ReadText(StrangersFile)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
-    public void WriteStrangers(string[] words) => PrivateFile.Write(StrangersFile, string.Join(' ', words));
+    public void WriteStrangers(string[] backupAndHsms) => PrivateFile.Write(StrangersFile, string.Join(' ', backupAndHsms));
 
     /// <summary>Returns the store's epoch when the repository last had no later one. Null if that is unknown.</summary>
     public ulong? ReadReachedEpoch() => ulong.TryParse(IfPresent.ReadText(ReachedEpochFile), out var epoch) ? epoch : null;

@@ -25,17 +25,14 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : 
 
     private string Restart => OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, hsm.Hsm);
 
-    /// <summary>An HSM that has not joined yet is left out. It gets the <see cref="InheritedSettings"/> when it joins.</summary>
+    /// <summary>Lists the settings of joined HSMs. Others get the <see cref="InheritedSettings"/> on joining.</summary>
     public static IEnumerable<SharedSetting> All(Layout layout, string cluster, Func<HsmRecord, SettingsReport?> ask) =>
         from hsm in DeploymentFile.Read(layout).Hsms
         where hsm.Cluster == cluster && layout.HasJoined(hsm.Id)
         from member in InheritedSettings.Members
         select new HsmSetting(layout, hsm, member) { AskHsm = () => ask(hsm) };
 
-    public override string? RestartFor(DateTime written)
-    {
-        return File.Exists(_socket) && !IsInEffect(written) ? Restart : null;
-    }
+    public override string? RestartFor(DateTime written) => File.Exists(_socket) && !IsInEffect(written) ? Restart : null;
 
     /// <summary>In the audit settings, leaves out the defaults, and replaces each CA's path by its PEM text.</summary>
     public override JsonNode? Read()
@@ -47,8 +44,9 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : 
         }
 
         ReplaceAuthorities(audit, SettingFile.ReadAuthorities);
-        var chosen = new JsonObject(audit.Where(InheritedSettings.IsChosen).Select(setting => KeyValuePair.Create(setting.Key, setting.Value?.DeepClone())));
-        return chosen.Count > 0 ? chosen : null;
+        var customized = audit.Where(InheritedSettings.IsChosen);
+        var copy = new JsonObject(customized.Select(setting => KeyValuePair.Create(setting.Key, setting.Value?.DeepClone())));
+        return copy.Count > 0 ? copy : null;
     }
 
     /// <summary>In the audit settings, stores each CA's PEM text in a file, and writes that file's path.</summary>

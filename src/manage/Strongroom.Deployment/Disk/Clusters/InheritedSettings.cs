@@ -22,18 +22,18 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
     /// <exception cref="RefusalException">The settings of an HSM can't be read.</exception>
     public static InheritedSettings Of(Layout layout, DeployedCluster cluster, string except)
     {
-        var all = new JsonObject();
+        var merged = new JsonObject();
         foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster && hsm.Hsm != except))
         {
             // An HSM that has lost its folder is no reason to refuse its replacement.
             var file = layout.HsmSettings(hsm.Id);
             if (File.Exists(file))
             {
-                AddChosen(all, Read(file));
+                AddChosen(merged, Read(file));
             }
         }
 
-        return new(all.ToJsonString(), AuthorityFiles(all).Distinct().Where(File.Exists).ToDictionary(file => file, SavedText.ReadPemFile));
+        return new(merged.ToJsonString(), AuthorityFiles(merged).Distinct().Where(File.Exists).ToDictionary(file => file, SavedText.ReadPemFile));
     }
 
     public static IEnumerable<string> AuthorityFiles(JsonNode? settings) => Receivers(settings).Select(receiver => (string?)receiver["ca"]).OfType<string>();
@@ -67,7 +67,7 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
     private static bool StaysAvailable(Layout layout, string path, string pem) =>
         !path.StartsWith(layout.Hsms + "/", StringComparison.Ordinal) && File.Exists(path) && SavedText.ReadPemFile(path) == pem;
 
-    // Returns whether it has changed the target.
+    // Copies the members that are customized only in the source. Returns whether there were any.
     private static bool AddChosen(JsonObject target, JsonObject source)
     {
         var added = Members.Where(member => IsChosen(source[member]) && !IsChosen(target[member])).ToArray();

@@ -42,18 +42,18 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
 
     public KeyRule? OfAccount(string account) => Accounts.GetValueOrDefault(account) ?? Accounts.GetValueOrDefault(Others);
 
-    private static Dictionary<string, KeyRule> ReadRules(JsonObject file, string kind, Regex names)
+    private static Dictionary<string, KeyRule> ReadRules(JsonObject file, string section, Regex idPattern)
     {
         var rules = new Dictionary<string, KeyRule>();
-        var entries = file.TryGetPropertyValue(kind, out var node) ? RequireObject(node, kind, knownNames: null) : [];
+        var entries = file.TryGetPropertyValue(section, out var node) ? RequireObject(node, section, knownNames: null) : [];
         foreach (var (id, rule) in entries)
         {
-            if (id != Others && !names.IsMatch(id))
+            if (id != Others && !idPattern.IsMatch(id))
             {
-                throw new JsonException($"\"{id}\" in {kind} is not a valid id or \"*\"");
+                throw new JsonException($"\"{id}\" in {section} is not a valid id or \"*\"");
             }
 
-            rules.Add(id, ReadRule(rule, $"{kind}.{id}", isOfCluster: kind == "clusters"));
+            rules.Add(id, ReadRule(rule, $"{section}.{id}", isOfCluster: section == "clusters"));
         }
 
         return rules;
@@ -79,12 +79,12 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
 
     private static string[] ReadKeys(JsonNode? node, string place, bool isOfCluster)
     {
-        var message = $"{place} must be a list of {(isOfCluster ? "key references such as \"0x0000000000000001\"" : "KMS key ids")}";
         var pattern = isOfCluster ? KeyReference() : KmsKeyId();
         bool IsKey(JsonNode? item) => item is JsonValue text && text.TryGetValue(out string? id) && pattern.IsMatch(id);
         if (node is not JsonArray items || !items.All(IsKey))
         {
-            throw new JsonException(message);
+            var expected = isOfCluster ? "key references such as \"0x0000000000000001\"" : "KMS key ids";
+            throw new JsonException($"{place} must be a list of {expected}");
         }
 
         return [.. items.Select(item => item!.GetValue<string>().ToLowerInvariant())];
@@ -97,9 +97,9 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
     private static JsonObject RequireObject(JsonNode? node, string place, string[]? knownNames)
     {
         var members = node as JsonObject ?? throw new JsonException($"{place} must be a JSON object");
-        if (members.Select(member => member.Key).FirstOrDefault(name => knownNames?.Contains(name) == false) is { } unknown)
+        if (knownNames is not null && members.Select(member => member.Key).Except(knownNames).FirstOrDefault() is { } unknown)
         {
-            throw new JsonException($"unknown name \"{unknown}\" in {place}. Known names: {string.Join(", ", knownNames!)}");
+            throw new JsonException($"unknown name \"{unknown}\" in {place}. Known names: {string.Join(", ", knownNames)}");
         }
 
         return members;

@@ -27,9 +27,9 @@ public sealed class KmipCertificateDates(Layout layout)
             time,
             _ =>
             {
-                if (clients() is { } known)
+                if (clients() is { } currentClients)
                 {
-                    Write(known, time.GetUtcNow());
+                    Write(currentClients, time.GetUtcNow());
                 }
 
                 return Task.CompletedTask;

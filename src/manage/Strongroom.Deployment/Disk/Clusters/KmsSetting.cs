@@ -54,7 +54,7 @@ public sealed class KmsSetting(KmsFiles files, string member) : SharedSetting($"
         SettingFile.WriteMember(FileName, member, value);
     }
 
-    /// <summary>The settings in the KMS's store.</summary>
+    /// <summary>Lists the settings that are shared through the KMS's store.</summary>
     internal static IEnumerable<SharedSetting> All(Layout layout) => Named(layout, Members);
 
     /// <summary>These are in a cluster's store, because the servers can write the KMS's records without approvals.</summary>

@@ -1,9 +1,7 @@
 namespace Strongroom.Deployment.Disk.Clusters;
 
-/// <summary>
-/// DIR/clusters/CLUSTER/lost-kms-servers: a line for each KMS server that a restored backup has enrolled. The file is
-/// empty until admins accept the cluster, because only then does an HSM report the names.
-/// </summary>
+/// <summary>DIR/clusters/CLUSTER/lost-kms-servers: a line for each KMS server enrolled in a restored backup.</summary>
+/// <remarks>It is empty until admins accept the cluster, because only then does an HSM report the names.</remarks>
 internal sealed class LostKmsServersFile(Layout layout, ClusterId cluster)
 {
     private readonly string _file = Path.Combine(layout.Cluster(cluster), "lost-kms-servers");

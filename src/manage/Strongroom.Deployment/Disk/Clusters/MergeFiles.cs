@@ -52,11 +52,11 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
 
     public void Remember(SharedSetting setting, SharedValue? value, DateTime? written)
     {
-        var common = ReadCommon();
+        var lastMerged = ReadCommon();
         var json = setting.Name == ReceiverChanges.Setting ? value?.Json : null;
-        common[KeyOf(setting)] = new(SharedValue.HashOf(value?.Json), value?.Revision ?? 0, written) { Json = json };
-        common.Remove(RefusalKeyOf(setting));
-        WriteCommon(common);
+        lastMerged[KeyOf(setting)] = new(SharedValue.HashOf(value?.Json), value?.Revision ?? 0, written) { Json = json };
+        lastMerged.Remove(RefusalKeyOf(setting));
+        WriteCommon(lastMerged);
     }
 
     /// <summary>Returns the message about the pending approval of this value, or null if there is none.</summary>
@@ -67,9 +67,9 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
     {
         if (FindRequest(setting, json) != request)
         {
-            var common = ReadCommon();
-            common[RefusalKeyOf(setting)] = new(SharedValue.HashOf(json), 0, Written: null) { Request = request };
-            WriteCommon(common);
+            var lastMerged = ReadCommon();
+            lastMerged[RefusalKeyOf(setting)] = new(SharedValue.HashOf(json), Revision: 0, Written: null) { Request = request };
+            WriteCommon(lastMerged);
         }
     }
 

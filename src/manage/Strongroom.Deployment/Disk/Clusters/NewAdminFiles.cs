@@ -31,12 +31,12 @@ public sealed class NewAdminFiles
     public static byte[] Read(string path)
     {
         var text = Directory.Exists(path) ? "" : SavedText.ReadPemFile(path);
-        if (!PemEncoding.TryFind(text, out var found) || text[found.Label] != Label || found.DecodedDataLength > MaxEncryptedLength)
+        if (!PemEncoding.TryFind(text, out var pem) || text[pem.Label] != Label || pem.DecodedDataLength > MaxEncryptedLength)
         {
             throw new RefusalException($"{path} is not the file of a new admin.", "The newcomer creates it with: strongroom admin create NAME");
         }
 
-        return Convert.FromBase64String(text[found.Base64Data]);
+        return Convert.FromBase64String(text[pem.Base64Data]);
     }
 
     /// <summary>Calls <paramref name="use"/> with the approval key. A missing key is generated, and is kept only if the call succeeds.</summary>

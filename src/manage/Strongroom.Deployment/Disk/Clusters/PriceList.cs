@@ -43,9 +43,9 @@ public sealed record PriceList(string Currency, decimal HsmHour, decimal Million
 
     public decimal CostOf(UsageMonth used)
     {
-        var ofHsms = (decimal)used.HsmHours * HsmHour;
-        var ofOperations = used.Operations / Million * MillionOperations;
-        var ofBackups = (decimal)used.BackupGibHours / HoursOfMonth * BackupGibMonth;
-        return decimal.Round(ofHsms + ofOperations + ofBackups, 2);
+        var hsmCost = (decimal)used.HsmHours * HsmHour;
+        var operationCost = used.Operations / Million * MillionOperations;
+        var backupCost = (decimal)used.BackupGibHours / HoursOfMonth * BackupGibMonth;
+        return decimal.Round(hsmCost + operationCost + backupCost, 2);
     }
 }

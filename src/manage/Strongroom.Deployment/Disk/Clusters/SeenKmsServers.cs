@@ -25,10 +25,10 @@ internal sealed class SeenKmsServers(Layout layout, ClusterId cluster)
         }
     }
 
-    private string[] Read(string state)
+    private string[] Read(string stateSuffix)
     {
         var lines = IfPresent.ReadText(_file)?.Split('\n') ?? [];
-        var inState = lines.Where(line => line.EndsWith(state, StringComparison.Ordinal));
-        return [.. inState.Select(line => line[..^state.Length])];
+        var inState = lines.Where(line => line.EndsWith(stateSuffix, StringComparison.Ordinal));
+        return [.. inState.Select(line => line[..^stateSuffix.Length])];
     }
 }

@@ -55,11 +55,11 @@ internal static class SettingFile
     }
 
     /// <summary>Returns a file with these certificates: one of this machine's own files, or else a new one in a folder.</summary>
-    public static string WriteAuthorities(string pem, IEnumerable<string> own, string folder)
+    public static string WriteAuthorities(string pem, IEnumerable<string> localFiles, string folder)
     {
-        if (own.FirstOrDefault(file => File.Exists(file) && ReadAuthorities(file) == pem) is { } same)
+        if (localFiles.FirstOrDefault(file => File.Exists(file) && ReadAuthorities(file) == pem) is { } existingFile)
         {
-            return same;
+            return existingFile;
         }
 
         var copy = Path.Combine(folder, $"ca-{SharedValue.HashOf(pem)![..16]}.crt");

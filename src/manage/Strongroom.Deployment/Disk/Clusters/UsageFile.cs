@@ -18,12 +18,7 @@ public static class UsageFile
     public static UsageRecord Read(Layout layout)
     {
         var path = PathIn(layout);
-        if (!File.Exists(path))
-        {
-            return UsageRecord.Empty;
-        }
-
-        var record = VersionedFile.Read(path, UsageJson.Default.UsageRecord);
+        var record = File.Exists(path) ? VersionedFile.Read(path, UsageJson.Default.UsageRecord) : UsageRecord.Empty;
         if (record is not { Months: not null, Format: UsageRecord.CurrentFormat })
         {
             throw VersionedFile.Unusable(path, record?.Format, UsageRecord.CurrentFormat);
@@ -41,7 +36,7 @@ public static class UsageFile
         var month = now.Time.UtcDateTime.ToString("yyyy-MM", CultureInfo.InvariantCulture);
         var hours = before.Last is { } last ? SecondsBetween(last, now) / SecondsOfHour : 0;
         var months = before.Months.ToList();
-        var operations = new Dictionary<string, ulong>();
+        var countByHsm = new Dictionary<string, ulong>();
         foreach (var cluster in clusters)
         {
             var newOperations = 0UL;
@@ -54,7 +49,7 @@ public static class UsageFile
                     newOperations += counted >= lastCount ? counted - lastCount : counted;
                 }
 
-                operations[hsm] = count ?? lastCount;
+                countByHsm[hsm] = count ?? lastCount;
             }
 
             var index = months.FindIndex(entry => entry.Month == month && entry.Cluster == cluster.Cluster);
@@ -64,16 +59,16 @@ public static class UsageFile
                 months.Add(new(month, cluster.Cluster, cluster.Account, HsmHours: 0, Operations: 0, BackupGibHours: 0));
             }
 
-            var soFar = months[index];
-            months[index] = soFar with
+            var monthSoFar = months[index];
+            months[index] = monthSoFar with
             {
-                HsmHours = soFar.HsmHours + (hours * cluster.Hsms.Count),
-                Operations = soFar.Operations + newOperations,
-                BackupGibHours = soFar.BackupGibHours + (hours * cluster.BackupBytes / BytesOfGib),
+                HsmHours = monthSoFar.HsmHours + (hours * cluster.Hsms.Count),
+                Operations = monthSoFar.Operations + newOperations,
+                BackupGibHours = monthSoFar.BackupGibHours + (hours * cluster.BackupBytes / BytesOfGib),
             };
         }
 
-        return new UsageRecord(UsageRecord.CurrentFormat, now with { Operations = operations }, [.. months]);
+        return new UsageRecord(UsageRecord.CurrentFormat, now with { Operations = countByHsm }, [.. months]);
     }
 
     // Within one boot, uses the uptime. Across a reboot only the clock is left, which people can set, so it is capped.

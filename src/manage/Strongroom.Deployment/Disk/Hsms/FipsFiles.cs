@@ -95,8 +95,8 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
 
         for (var path = file; Path.Exists(path); path = Path.GetDirectoryName(path))
         {
-            var right = path == file ? UnixFileMode.OtherRead : UnixFileMode.OtherExecute;
-            if (!File.GetUnixFileMode(path).HasFlag(right))
+            var neededMode = path == file ? UnixFileMode.OtherRead : UnixFileMode.OtherExecute;
+            if (!File.GetUnixFileMode(path).HasFlag(neededMode))
             {
                 return $"the servers' user can't read {file}. Run: chmod o+{(path == file ? 'r' : 'x')} {path}";
             }

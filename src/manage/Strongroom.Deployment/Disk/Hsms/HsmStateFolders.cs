@@ -43,8 +43,8 @@ public sealed class HsmStateFolders(Layout layout)
     /// <summary>Whether a folder is an unfinished HSM's: it has the mark, or the name hsm-ID.RANDOM.</summary>
     public static bool IsDraft(string folder)
     {
-        var name = Path.GetFileName(folder).Split('.');
-        return File.Exists(MarkIn(folder)) || (name.Length == 2 && ResourceName.IsOf(name[0], "hsm-") && ResourceName.IsOf(name[1], kind: ""));
+        var nameParts = Path.GetFileName(folder).Split('.');
+        return File.Exists(MarkIn(folder)) || (nameParts.Length == 2 && ResourceName.IsOf(nameParts[0], "hsm-") && ResourceName.IsOf(nameParts[1], kind: ""));
     }
 
     public static void DeleteDraft(string folder) => Directory.Delete(folder, recursive: true);
@@ -60,11 +60,8 @@ public sealed class HsmStateFolders(Layout layout)
     /// <summary>Deletes the mark durably, so that the next command is not taken for a repetition.</summary>
     public void Unmark(HsmId hsm, UnfinishedCommand command) => IfPresent.DeleteFileDurably(PathOf(layout.Hsm(hsm), command));
 
-    private static string PathOf(string folder, UnfinishedCommand command)
-    {
-        var name = command == UnfinishedCommand.ClusterCreate ? "creating-cluster" : "joining-cluster";
-        return Path.Combine(folder, name);
-    }
+    private static string PathOf(string folder, UnfinishedCommand command) =>
+        Path.Combine(folder, command == UnfinishedCommand.ClusterCreate ? "creating-cluster" : "joining-cluster");
 
     /// <summary>Deletes what an interrupted creation has left. Call this only for an HSM that strongroom.json does not list.</summary>
     public void DeleteUnfinished(HsmId hsm) => IfPresent.DeleteFolder(layout.Hsm(hsm));

@@ -36,11 +36,11 @@ internal static class KeptAuditLogs
     /// <summary>Returns the folder for the id of each removed HSM. If several HSMs had the same id, it takes the last one.</summary>
     public static Dictionary<string, string> ListFolders(Layout layout, string cluster)
     {
-        var all = IfPresent.ListFolders(layout.LostAudits);
+        var allFolders = IfPresent.ListFolders(layout.LostAudits);
         Dictionary<string, string> folders = [];
 
-        // The names are ID, ID.2, … ID.10.
-        foreach (var folder in all.OrderByDescending(name => name.Length).ThenByDescending(name => name, StringComparer.Ordinal))
+        // The names are ID, ID.2, … ID.10. Sorting by length and then by name puts the newest first.
+        foreach (var folder in allFolders.OrderByDescending(name => name.Length).ThenByDescending(name => name, StringComparer.Ordinal))
         {
             var opening = SegmentsIn(folder).Select(ReadOpening).FirstOrDefault(record => record is not null);
             if (opening?.Cluster == cluster)

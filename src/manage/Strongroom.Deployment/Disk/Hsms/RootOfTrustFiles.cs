@@ -20,17 +20,17 @@ public static class RootOfTrustFiles
     /// <summary>Returns the names of all holders of an HSM's shares and the number that is needed, or null if it has no shares.</summary>
     public static (string[] Holders, int Threshold)? HoldersOf(string stateDirectory) =>
         ReadAs<(string[], int)?>(stateDirectory, file =>
-            file["shares"]?["set"] is { } set && set["holders"] is JsonArray holders
-                ? ([.. holders.Select(holder => (string?)holder?["name"] ?? "")], (int?)set["threshold"] ?? 0)
+            file["shares"]?["set"] is { } shareSet && shareSet["holders"] is JsonArray holders
+                ? ([.. holders.Select(holder => (string?)holder?["name"] ?? "")], (int?)shareSet["threshold"] ?? 0)
                 : null
         );
 
     /// <summary>Returns the PCRs that bind an HSM's key, and whether each is measured. Null without a TPM.</summary>
-    /// <remarks>A PCR without a measurement has the same value in all bytes.</remarks>
     public static IReadOnlyDictionary<string, bool>? PcrsOf(string stateDirectory) =>
-        ReadAs(stateDirectory, file =>
-            file["tpm"]?["pcrs"]?.AsObject().ToDictionary(pcr => pcr.Key, pcr => Convert.FromBase64String((string?)pcr.Value ?? "").Distinct().Count() > 1)
-        );
+        ReadAs(stateDirectory, file => file["tpm"]?["pcrs"]?.AsObject().ToDictionary(pcr => pcr.Key, pcr => IsMeasured(pcr.Value)));
+
+    // A PCR without a measurement has the same value in all bytes.
+    private static bool IsMeasured(JsonNode? pcr) => Convert.FromBase64String((string?)pcr ?? "").Distinct().Count() > 1;
 
     /// <summary>Whether an HSM has recorded a key or counter in a TPM that it has not removed yet.</summary>
     public static bool HasTpmLeftovers(string stateDirectory)
@@ -100,6 +100,6 @@ public static class RootOfTrustFiles
 
     private static string? Read(string stateDirectory, Func<JsonNode, JsonNode?> field) => ReadAs(stateDirectory, file => field(file)?.GetValue<string>());
 
-    // The HSM itself reports what is wrong with the file.
+    // Reads a part of root.json. Returns the default if the file is missing or damaged, which the HSM itself reports.
     private static T? ReadAs<T>(string stateDirectory, Func<JsonNode, T?> field) => IfPresent.ReadPartIfValid(Path.Combine(stateDirectory, "root.json"), field);
 }

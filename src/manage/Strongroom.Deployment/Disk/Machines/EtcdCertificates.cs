@@ -51,7 +51,7 @@ internal static class EtcdCertificates
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(address);
 
-        // etcd compares a peer's certificate with the address from which the peer connects. On loopback, this is the address for every connection.
+        // etcd compares a peer's certificate with its source address. On loopback, that is always 127.0.0.1.
         names.AddIpAddress(IPAddress.Loopback);
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([ServerAuthentication, ClientAuthentication], critical: false));

@@ -16,7 +16,7 @@ internal sealed class MachineNotes(MemberFiles files)
 
     private string ContactFile => Path.Combine(files.Folder, "last-contact");
 
-    // The servers write a damaged file again.
+    // Returns no machines if the file is missing or damaged. The servers then write it again.
     public Machine[] ReadMachines() => IfPresent.ReadJsonIfValid(MachinesFile, MachineJson.Default.MachineArray) ?? [];
 
     public void WriteMachines(Machine[] machines) =>
@@ -40,17 +40,17 @@ internal sealed class MachineNotes(MemberFiles files)
     /// <param name="reached">The new <see cref="ContactTime"/>. Null keeps the earlier one.</param>
     public void WriteContact(BackupPosition position, bool hasChanged, DateTimeOffset? reached)
     {
-        var date = (reached ?? ContactTime ?? DateTimeOffset.UnixEpoch).UtcDateTime;
+        var contactTime = (reached ?? ContactTime ?? DateTimeOffset.UnixEpoch).UtcDateTime;
         if (hasChanged || !File.Exists(ContactFile))
         {
             // The file gets its date before its name, so that a crash can't leave the time of this write.
-            var next = ContactFile + ".next";
-            position.Write(next);
-            File.SetLastWriteTimeUtc(next, date);
-            File.Move(next, ContactFile, overwrite: true);
+            var draft = ContactFile + ".next";
+            position.Write(draft);
+            File.SetLastWriteTimeUtc(draft, contactTime);
+            File.Move(draft, ContactFile, overwrite: true);
             return;
         }
 
-        File.SetLastWriteTimeUtc(ContactFile, date);
+        File.SetLastWriteTimeUtc(ContactFile, contactTime);
     }
 }

@@ -92,7 +92,7 @@ internal sealed class MemberData(MemberFiles files, string store)
             return null;
         }
 
-        var aside = Path.Combine(files.Folder, string.Create(CultureInfo.InvariantCulture, $"old-data-{now:yyyyMMdd'T'HHmmss'Z'}"));
+        var newFolder = Path.Combine(files.Folder, string.Create(CultureInfo.InvariantCulture, $"old-data-{now:yyyyMMdd'T'HHmmss'Z'}"));
         files.NoteLearner(isLearner: false);
         if (SharedFolder.IsShared(_folder))
         {
@@ -100,8 +100,8 @@ internal sealed class MemberData(MemberFiles files, string store)
             File.SetUnixFileMode(_folder, PrivateFile.OwnerOnlyDirectory);
         }
 
-        Directory.Move(_folder, aside);
+        Directory.Move(_folder, newFolder);
         DiskSync.Directory(files.Folder);
-        return aside;
+        return newFolder;
     }
 }

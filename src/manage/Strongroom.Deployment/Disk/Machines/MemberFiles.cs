@@ -41,7 +41,7 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
     public string DataOf(string store) => Path.Combine(Folder, $"data-{store}");
 
     /// <summary>Whether the member has etcd's log, or is a learner, which may start without data.</summary>
-    /// <remarks>A voter would forget its acknowledged writes, and could elect a leader that lacks them.</remarks>
+    /// <remarks>Without its log, a voter would forget its writes, and could elect a leader that lacks them.</remarks>
     public bool CanStart(string store) => File.Exists(LearnerFile) || IfPresent.ListFiles(Path.Combine(DataOf(store), "member", "wal"), "*.wal") is not [];
 
     public void NoteLearner(bool isLearner)
@@ -93,8 +93,9 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
         }
 
         request.CertificateExtensions.Add(names.Build());
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: false, false, 0, critical: true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2")], critical: false));
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
+        OidCollection usages = [EtcdCertificates.ServerAuthentication, EtcdCertificates.ClientAuthentication];
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(usages, critical: false));
 
         // The certificate is pinned, and must not expire while a machine is sealed.
         using var certificate = request.CreateSelfSigned(DateTimeOffset.UnixEpoch.AddDays(1), DateTimeOffset.UnixEpoch.AddYears(7000));
@@ -119,8 +120,8 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
             : null;
     }
 
-    internal void WriteVersion(MemberVersion noted) =>
-        PrivateFile.Write(VersionFile, $"{noted.Store} {noted.Version} {(noted.IsRefused ? "refused" : "ran")}\n");
+    internal void WriteVersion(MemberVersion lastRun) =>
+        PrivateFile.Write(VersionFile, $"{lastRun.Store} {lastRun.Version} {(lastRun.IsRefused ? "refused" : "ran")}\n");
 
     internal void AppendToLog(string line) => File.AppendAllText(Log, line + "\n");
 

@@ -13,7 +13,7 @@ public sealed class MemberVolume(string data, string settings)
 
     internal MemberPodState ReadState()
     {
-        // Directory.Exists would report an unreadable volume as empty.
+        // This catches the exception, because Directory.Exists would report an unreadable volume as empty.
         try
         {
             if (Directory.GetFiles(Path.Combine(Folder, "wal"), "*.wal") is not [])
@@ -23,7 +23,7 @@ public sealed class MemberVolume(string data, string settings)
         }
         catch (DirectoryNotFoundException)
         {
-            // etcd creates its log before it first votes.
+            // The member has never voted, because etcd creates its log before that.
         }
 
         return File.Exists(FounderFile) ? MemberPodState.Founder : MemberPodState.Empty;

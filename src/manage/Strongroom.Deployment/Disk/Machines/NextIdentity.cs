@@ -13,6 +13,7 @@ internal sealed class NextIdentity(MemberFiles files)
     /// <summary>The address that the machine had when the change began, and its next one. Null if there is no next identity.</summary>
     public (string From, string To)? Addresses => ReadText()?.Split('\n')[0].Split(' ') is [var from, var to] ? (from, to) : null;
 
+    /// <summary>The next certificate in PEM: the text between the file's first line and the key.</summary>
     public string Certificate => ReadText()!.Split('\n', 2)[1].Split(KeyBeginning)[0];
 
     private string IdentityFile => Path.Combine(files.Folder, "next-identity");

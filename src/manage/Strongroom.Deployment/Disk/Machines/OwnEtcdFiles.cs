@@ -15,9 +15,9 @@ internal sealed class OwnEtcdFiles(Layout layout, ClusterId cluster)
 
     /// <summary>Returns the members with these names that have data in DIR, each with the folder of its etcd.</summary>
     public static IEnumerable<(string Folder, string Name)> FindMembers(Layout layout, string[] names) =>
-        from ofCluster in IfPresent.ListFolders(layout.Clusters)
+        from clusterFolder in IfPresent.ListFolders(layout.Clusters)
         from name in names
-        let folder = Path.Combine(ofCluster, "etcd")
+        let folder = Path.Combine(clusterFolder, "etcd")
         where Directory.Exists(Path.Combine(folder, name))
         select (folder, name);
 

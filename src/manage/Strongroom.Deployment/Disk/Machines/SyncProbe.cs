@@ -21,10 +21,10 @@ internal sealed class SyncProbe(string folder)
             return Time.GetElapsedTime(_began);
         }
 
-        var took = _running?.Result;
+        var previousDuration = _running?.Result;
         _began = Time.GetTimestamp();
         _running = Task.Factory.StartNew(Write, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        return took;
+        return previousDuration;
     }
 
     private TimeSpan? Write()

@@ -11,7 +11,7 @@ internal sealed class EtcdFolders(Layout layout, uint user)
 
     /// <summary>Returns why the folders can't be shared, or null. etcd's user can't change the answer.</summary>
     public static string? FindObstacle(Layout layout) =>
-        SharedFolder.CanShare(layout.Root) ? FindObstacle(new(layout.Clusters), DepthOfData) : LacksAcls(layout.Root);
+        SharedFolder.CanShare(layout.Root) ? FindObstacle(new DirectoryInfo(layout.Clusters), DepthOfData) : LacksAcls(layout.Root);
 
     public void ShareSockets() => Share(layout.OfEtcdUser);
 
@@ -47,9 +47,9 @@ internal sealed class EtcdFolders(Layout layout, uint user)
         try
         {
             var subfolders = depth == 0 ? [] : folder.GetDirectories();
-            return subfolders.Select(inner => FindObstacle(inner, depth - 1)).FirstOrDefault(obstacle => obstacle is not null);
+            return subfolders.Select(subfolder => FindObstacle(subfolder, depth - 1)).FirstOrDefault(obstacle => obstacle is not null);
         }
-        catch (Exception away) when (away is IOException or UnauthorizedAccessException)
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
             return null;
         }

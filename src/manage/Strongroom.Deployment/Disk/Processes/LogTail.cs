@@ -35,40 +35,40 @@ public static class LogTail
         var partialLine = "";
         var decoder = Encoding.UTF8.GetDecoder(); // keeps the first bytes of a character until the rest is read
         var poll = new PollTimer(TimeSpan.MaxValue, time) { Interval = TimeSpan.FromMilliseconds(200) };
-        var isLast = false;
-        while (!isLast)
+        var isLastRead = false;
+        while (!isLastRead)
         {
             // One more read follows the cancellation, for the last lines of a program that has ended.
-            isLast = cancel.IsCancellationRequested;
+            isLastRead = cancel.IsCancellationRequested;
 
             // Get the newest file before reading. So all lines that were appended before the next file began are read.
             var nextPath = newest();
-            var length = 0;
+            var bytesRead = 0;
             if (File.Exists(path))
             {
                 using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
                 position = stream.Length < position ? 0 : position; // A rotation empties the file.
                 stream.Seek(position, SeekOrigin.Begin);
                 var buffer = new byte[64 * 1024];
-                length = await stream.ReadAsync(buffer, CancellationToken.None);
-                position += length;
-                var text = new char[decoder.GetCharCount(buffer, 0, length)];
-                var charCount = decoder.GetChars(buffer, 0, length, text, 0);
-                var pieces = (partialLine + new string(text, 0, charCount)).Split('\n');
-                foreach (var piece in pieces[..^1])
+                bytesRead = await stream.ReadAsync(buffer, CancellationToken.None);
+                position += bytesRead;
+                var text = new char[decoder.GetCharCount(buffer, 0, bytesRead)];
+                var charCount = decoder.GetChars(buffer, 0, bytesRead, text, 0);
+                var lines = (partialLine + new string(text, 0, charCount)).Split('\n');
+                foreach (var completeLine in lines[..^1])
                 {
-                    line(piece);
+                    line(completeLine);
                 }
 
-                partialLine = pieces[^1];
+                partialLine = lines[^1];
             }
 
-            if (length == 0 && nextPath != path)
+            if (bytesRead == 0 && nextPath != path)
             {
                 path = nextPath;
                 position = 0;
             }
-            else if (length == 0)
+            else if (bytesRead == 0)
             {
                 await poll.PauseAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }

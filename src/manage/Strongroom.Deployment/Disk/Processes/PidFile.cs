@@ -45,9 +45,9 @@ internal sealed class PidFile(FileStream held, Layout layout) : IDisposable
         }
 
         // A shared lock, because several processes may ask at the same time. They must not mistake each other for a supervisor.
-        using (var free = TryLock(layout, FileShare.Read))
+        using (var sharedLock = TryLock(layout, FileShare.Read))
         {
-            if (free is not null)
+            if (sharedLock is not null)
             {
                 return null;
             }

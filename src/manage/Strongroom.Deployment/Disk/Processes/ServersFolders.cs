@@ -55,21 +55,21 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
             Share(folder, canWrite: true);
         }
 
-        // The trail is shared only once, because it has many files and only the servers add some.
+        // The trail is shared only once, because it has many files, and only the servers add new ones.
         if (!SharedFolder.IsShared(_trail.Present))
         {
             Share(CreateIfMissing(_trail.Present), canWrite: true);
         }
     }
 
-    /// <summary>Deletes the lent copies that no settings name. Settings can keep a copy, but not add one.</summary>
+    /// <summary>Deletes the lent copies that no settings name. A path in the settings never creates a copy.</summary>
     public void EndLoans()
     {
         TakeBackEtcdKeys();
         try
         {
-            var named = ListKmsFiles().Concat(ListXksFiles()).Concat(ofConsole()).Concat(KmsStores().Select(store => store.MembersFile));
-            _lent.KeepOnly([.. named.OfType<string>()], lentSince: DateTime.UtcNow.AddMinutes(-5));
+            var namedFiles = ListKmsFiles().Concat(ListXksFiles()).Concat(ofConsole()).Concat(KmsStores().Select(store => store.MembersFile));
+            _lent.KeepOnly([.. namedFiles.OfType<string>()], lentSince: DateTime.UtcNow.AddMinutes(-5));
         }
         catch (Exception invalid) when (invalid is RefusalException or IdentityException)
         {
@@ -137,7 +137,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         }
     }
 
-    // A server with invalid settings does not serve, and the status says why.
+    // Returns no paths if the settings are invalid. That server then does not serve, and the status says why.
     private static string?[] ReadIfValid(Func<string?[]> read)
     {
         try
@@ -188,7 +188,8 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     private IEnumerable<(string Location, string? MembersFile)> KmsStores() =>
         DeploymentFile.Read(layout).Clusters.Select(cluster => new ClusterStore(layout, cluster).FollowedKmsLocation);
 
-    // Releases up to 0.9.0 lent these keys. The servers could keep them by naming them in their settings.
+    // Deletes the copies of etcd's client keys that releases up to 0.9.0 made. The servers could otherwise keep
+    // them by naming them in their settings.
     private void TakeBackEtcdKeys()
     {
         var keys = ReadIfValid(() => [.. KmsStores().Select(store => EtcdAccess.Parse(store.Location)?.Key)]);

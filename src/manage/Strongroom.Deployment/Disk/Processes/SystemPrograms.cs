@@ -12,13 +12,13 @@ internal static class SystemPrograms
 
     public static string? FindSetpriv() => File.Exists("/usr/bin/setpriv") ? "/usr/bin/setpriv" : null;
 
-    // The .NET host searches only the registered folders. If the runtime is in another folder, for example in a home directory, DOTNET_ROOT must name it.
+    // Returns the folder that DOTNET_ROOT must name, or null if the runtime is in a folder that the .NET host searches.
     public static string? FindForeignRuntime()
     {
-        var root = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
+        var runtimeRoot = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
         string[] registered = File.Exists("/etc/dotnet/install_location")
             ? [File.ReadAllText("/etc/dotnet/install_location").Trim(), "/usr/share/dotnet"]
             : ["/usr/share/dotnet", "/usr/lib/dotnet"];
-        return registered.Any(place => Path.TrimEndingDirectorySeparator(place) == root) ? null : root;
+        return registered.Any(place => Path.TrimEndingDirectorySeparator(place) == runtimeRoot) ? null : runtimeRoot;
     }
 }

@@ -34,7 +34,8 @@ internal static class SystemdFiles
         return units.Any(unit => Starts(ReadText(unit) ?? "", folder));
     }
 
-    /// <summary>Whether the text of a unit names the folder, and runs <c>up</c> or <c>supervise</c>. Mounts and monitoring jobs name it too.</summary>
+    /// <summary>Whether the text of a unit names the folder, and runs <c>up</c> or <c>supervise</c>.</summary>
+    /// <remarks>The folder alone proves nothing, because mounts and monitoring jobs name it too.</remarks>
     public static bool Starts(string unit, string folder)
     {
         var commands = unit.Split('\n').Where(line => line.TrimStart().StartsWith("ExecStart", StringComparison.Ordinal));

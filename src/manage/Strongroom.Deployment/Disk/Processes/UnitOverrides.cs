@@ -8,7 +8,7 @@ internal sealed class UnitOverrides(string service, string etc = "/etc")
     /// <summary>The file from which the service reads its stored passphrase. Null if there is none.</summary>
     public string? Credential => new[] { Path.Combine(etc, $"{service.Replace('@', '-')}.cred") }.FirstOrDefault(File.Exists);
 
-    /// <summary>The units that are files of their own, so that an update does not change them.</summary>
+    /// <summary>The unit files that the operator has copied into /etc. A package update does not change them.</summary>
     public string[] Copies => [.. IfPresent.ListFiles(_units, "strongroom*.service").Where(file => new FileInfo(file).LinkTarget is null)];
 
     public (string File, string Name, string Value)[] ReadDropIns()

@@ -22,17 +22,15 @@ public sealed class CommandEvents(Layout layout)
     {
         Directory.CreateDirectory(_folder, PrivateFile.OwnerOnlyDirectory);
         var path = Path.Combine(_folder, string.Create(CultureInfo.InvariantCulture, $"{DateTime.UtcNow.Ticks}-{logged["eventID"]}"));
-        var file = new FileStream(
-            path,
-            new FileStreamOptions
-            {
-                Mode = FileMode.CreateNew,
-                Access = FileAccess.Write,
-                Share = FileShare.None,
-                BufferSize = 0,
-                UnixCreateMode = SharedFolder.ModeOf(path, PrivateFile.OwnerOnly),
-            }
-        );
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            Share = FileShare.None,
+            BufferSize = 0,
+            UnixCreateMode = SharedFolder.ModeOf(path, PrivateFile.OwnerOnly),
+        };
+        var file = new FileStream(path, options);
         try
         {
             Write(file, logged);
@@ -47,7 +45,7 @@ public sealed class CommandEvents(Layout layout)
         }
     }
 
-    /// <summary>Replaces the event. The last complete line of the file counts.</summary>
+    /// <summary>Appends a newer version of the event. Readers use the file's last complete line.</summary>
     public static void Write(FileStream file, JsonObject logged)
     {
         file.Write(Encoding.UTF8.GetBytes(logged.ToJsonString() + "\n"));

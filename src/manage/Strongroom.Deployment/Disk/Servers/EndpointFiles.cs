@@ -17,7 +17,7 @@ public sealed class EndpointFiles(Layout layout)
 
     private static readonly ParsedFile<EndpointRecord> Parsed = new(EndpointJson.Default.EndpointRecord);
 
-    // One for each process, in effect. So the records are read once, and the servers' process can give them its KMS.
+    // A process usually has one Layout. So the records are read once, and the servers can connect them to their KMS.
     private static readonly ConditionalWeakTable<Layout, DeploymentRecords> RecordsOfLayouts = [];
 
     public string Folder { get; } = Path.Combine(layout.Root, "endpoint");
@@ -89,7 +89,7 @@ public sealed class EndpointFiles(Layout layout)
         }
         catch (RefusalException damaged) when (damaged.Problem != Problem.NewerFormat)
         {
-            const string Remedy = "Put back a copy. Or delete the file, and run `strongroom endpoint enable` " + "with the endpoint's earlier options.";
+            const string Remedy = "Put back a copy. Or delete the file, and run `strongroom endpoint enable` with the endpoint's earlier options.";
             throw new RefusalException(damaged.Message, Remedy, damaged.InnerException);
         }
     }
@@ -139,16 +139,16 @@ public sealed class EndpointFiles(Layout layout)
     }
 
     /// <summary>Stores a certificate from another CA.</summary>
-    internal void WriteInstalled(OwnCertificate own, string alsoTrusted)
+    internal void WriteInstalled(OwnCertificate installed, string alsoTrusted)
     {
-        PrivateFile.Write(InstalledAuthority, own.Authority, PrivateFile.Everyone);
-        WriteAuthority(own.Authority + alsoTrusted);
+        PrivateFile.Write(InstalledAuthority, installed.Authority, PrivateFile.Everyone);
+        WriteAuthority(installed.Authority + alsoTrusted);
         File.Delete(RsaCertificate);
-        PrivateFile.Write(Key, own.Key);
-        PrivateFile.Write(Certificate, own.Chain, PrivateFile.Everyone);
+        PrivateFile.Write(Key, installed.Key);
+        PrivateFile.Write(Certificate, installed.Chain, PrivateFile.Everyone);
     }
 
-    /// <summary>Returns certificate and key of the CA in DIR/customer, which quickstart's clients trust.</summary>
+    /// <summary>Returns the certificate and key of the CA in DIR/customer, which quickstart's clients trust.</summary>
     /// <returns>Null if none exists, or if the servers' user could get the key through the shared records.</returns>
     internal string? ReadCustomerAuthority() => SharedFolder.IsShared(Folder) ? null : ReadPair(Path.Combine(layout.Customer, "customerCA.crt"), CustomerKey);
 

@@ -49,7 +49,7 @@ internal sealed class ForwardingFiles(string folder, string name, string to)
     {
         var words = IfPresent.ReadText(_position)?.Split(' ', 4) ?? [];
 
-        // A new receiver can get an old name. The files of release 0.10.0 lack the address.
+        // A new receiver can reuse an old name, so the address must match too. Release 0.10.0 did not store it.
         var hasOtherAddress = words.Length == 4 && words[3] != to;
         if (hasOtherAddress || words.Length < 2 || !long.TryParse(words[1], out var bytes))
         {

@@ -131,7 +131,8 @@ internal sealed class KmipClientFolder(string path)
         DiskSync.Directory(Root);
     }
 
-    // Some appliances accept only RSA-2048. The certificate starts a day early, because their clocks can be wrong.
+    // Returns a self-signed certificate and its key in PEM. Some appliances accept only RSA-2048, and their clocks
+    // can be wrong, so the certificate starts a day early.
     private static string Generate(string name, int days, DateTimeOffset now)
     {
         using var key = RSA.Create(2048);

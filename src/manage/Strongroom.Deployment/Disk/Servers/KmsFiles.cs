@@ -147,7 +147,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     /// <param name="isRequested">Whether an open request names this public key. Then the identity of the earlier run stays.</param>
     internal byte[] RenewNextIdentity(Predicate<byte[]> isRequested)
     {
-        // An interrupted run's key is not reused, because somebody may have copied it since.
+        // An interrupted run's key may have been copied since, so it is reused only for its open request.
         if (!IsStillRequested())
         {
             File.Delete(NextIdentityFile);
@@ -168,7 +168,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         }
     }
 
-    /// <summary>Switches to the identity with this public key, and returns its key. Null if it is unknown.</summary>
+    /// <summary>Switches to the identity with this public key, and returns its instance key, or else null.</summary>
     public async Task<byte[]?> AdoptAsync(ReadOnlyMemory<byte> publicKey, CancellationToken cancel)
     {
         using var heldLock = TakeLock();
@@ -177,7 +177,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
             await UseNextIdentityAsync(cancel);
         }
 
-        // A command may have been interrupted just after it renamed the file.
+        // Make the rename durable. A command may have been interrupted just before it did that.
         DiskSync.DirectoryOf(IdentityFile);
         return publicKey.Span.SequenceEqual(PublicKeyIn(IdentityFile)) ? InstanceKey() : null;
     }

@@ -14,13 +14,13 @@ internal static class LocalLogs
     public static List<(string, long?)> ListCallFiles(string folder)
     {
         List<(string, long?)> files = [.. Directory.GetFiles(folder, "*.crt").Select(file => (file, (long?)null))];
-        var marked = Array.FindAll(TrailPart.In(folder), part => File.Exists(part.Marks));
-        foreach (var part in marked)
+        var partsWithMarks = Array.FindAll(TrailPart.In(folder), part => File.Exists(part.Marks));
+        foreach (var part in partsWithMarks)
         {
             // The marks are measured before the content, so that no mark covers lines that are not sent.
             var marksLength = MarkFile.FinalLength(part);
             files.AddRange(ListContent(part));
-            files.Add((part.Marks, part == marked[^1] ? marksLength : null));
+            files.Add((part.Marks, part == partsWithMarks[^1] ? marksLength : null));
         }
 
         return files;
@@ -72,6 +72,7 @@ internal static class LocalLogs
 
     public static string AuditFolder(Layout layout, HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "audit");
 
+    // Lists a part's content and index. A plain part can grow, so only the bytes up to its last mark are final.
     private static (string, long?)[] ListContent(TrailPart part) =>
         part.Form switch
         {

@@ -13,9 +13,9 @@ internal sealed class LogCopy(string folder)
     }
 
     /// <summary>Deletes the parts of the copied logs of calls whose retention has ended. Deletions in the store never reach a copy.</summary>
-    public static void Expire(string copies, Func<DateTimeOffset, bool> isExpired)
+    public static void Expire(string copiesFolder, Func<DateTimeOffset, bool> isExpired)
     {
-        foreach (var folder in IfPresent.ListFolders(copies))
+        foreach (var folder in IfPresent.ListFolders(copiesFolder))
         {
             using var heldLock = FileLock.Take(folder + ".lock");
             TrailPart[] expired = [.. TrailPart.In(folder).TakeWhile(part => isExpired(EndOf(part)))];
@@ -109,7 +109,7 @@ internal sealed class LogCopy(string folder)
     }
 
     private static string[] FilesOf(TrailPart part) =>
-        [.. Enum.GetValues<PartForm>().Select(form => part with { Form = form }).SelectMany(form => new[] { form.Index, form.File })];
+        [.. Enum.GetValues<PartForm>().Select(form => part with { Form = form }).SelectMany(inForm => new[] { inForm.Index, inForm.File })];
 
     // Whether the repository has a complete, verified copy of a part.
     private static bool IsArchived(ITrailArchive archive, TrailPart part)

@@ -50,11 +50,11 @@ internal sealed class OwnCertificate
 
     public string Authority { get; }
 
-    // Everyone can read the copies, so they must not get a key that is in the same file.
+    // Returns only the certificates of a PEM file. It may also contain a key, and everyone can read the copies.
     private static string CertificatesIn(string file)
     {
-        var all = new X509Certificate2Collection();
-        all.ImportFromPem(SavedText.ReadPemFile(file));
-        return all.Count > 0 ? all.ExportCertificatePems() + "\n" : throw new RefusalException($"{file} contains no certificate in PEM.");
+        var certificates = new X509Certificate2Collection();
+        certificates.ImportFromPem(SavedText.ReadPemFile(file));
+        return certificates.Count > 0 ? certificates.ExportCertificatePems() + "\n" : throw new RefusalException($"{file} contains no certificate in PEM.");
     }
 }

@@ -3,10 +3,8 @@ using Strongroom.Deployment.Clusters.Settings.Merging;
 
 namespace Strongroom.Deployment.Disk.Servers;
 
-/// <summary>
-/// DIR/seeded-hsm-keys: the labels of the HSM keys whose material came from a seed, one in each line.
-/// It is a shared setting, so that all machines and backups have it.
-/// </summary>
+/// <summary>DIR/seeded-hsm-keys: the labels of the HSM keys whose material came from a seed, one per line.</summary>
+/// <remarks>It is a shared setting, so that all machines and backups have it.</remarks>
 internal sealed class SeededKeysFile(Layout layout) : SharedSetting("seeded-hsm-keys", PathIn(layout))
 {
     public static string PathIn(Layout layout) => Path.Combine(layout.Root, "seeded-hsm-keys");

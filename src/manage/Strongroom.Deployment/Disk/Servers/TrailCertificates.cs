@@ -29,9 +29,9 @@ internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
     public X509Certificate2Collection ReadTrusted()
     {
         var trusted = new X509Certificate2Collection();
-        var ofHsms = DeploymentFile.Read(layout).Hsms.Select(CertificateOf);
+        var hsmCertificates = DeploymentFile.Read(layout).Hsms.Select(CertificateOf);
         var ownerRoot = CeremonyRoots.RootCertificateFile(layout.Ceremony, RootKind.Owner);
-        foreach (var file in ofHsms.Append(ownerRoot).Where(File.Exists))
+        foreach (var file in hsmCertificates.Append(ownerRoot).Where(File.Exists))
         {
             trusted.ImportFromPemFile(file);
         }

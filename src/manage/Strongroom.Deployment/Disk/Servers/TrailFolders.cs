@@ -27,7 +27,8 @@ public sealed class TrailFolders(Layout layout)
     /// <summary>The events of commands, until the servers have added them to the log.</summary>
     public string Commands => Path.Combine(layout.Root, "commands");
 
-    /// <summary>As kms.json asks for it. Under a quorum, a longer time can be in effect. The same applies to <see cref="MaxBytes"/>.</summary>
+    /// <summary>The retention in kms.json. Under a quorum, a longer one can be in effect.</summary>
+    /// <remarks>The same applies to <see cref="MaxBytes"/>.</remarks>
     public TimeSpan Retention => TimeSpan.FromDays(new KmsFiles(layout).Read()?.TrailDays ?? TrailKeeping.DefaultDays);
 
     public long MaxBytes => (long)(new KmsFiles(layout).Read()?.TrailGigabytes ?? DefaultGigabytes) << 30;

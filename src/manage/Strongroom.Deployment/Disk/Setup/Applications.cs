@@ -5,10 +5,8 @@ using Strongroom.Deployment.Disk.Clients;
 
 namespace Strongroom.Deployment.Disk.Setup;
 
-/// <summary>
-/// The crypto users of applications. Each application sources its own file DIR/customer/NAME.env, which contains the
-/// cluster's settings and the application's PIN.
-/// </summary>
+/// <summary>The crypto users of applications.</summary>
+/// <remarks>Each application sources DIR/customer/NAME.env, which has the cluster's settings and its PIN.</remarks>
 public sealed class Applications(Layout layout)
 {
     private const string PinLine = "export STRONGROOM_PIN=";
@@ -30,7 +28,7 @@ public sealed class Applications(Layout layout)
         var bundle = deployment with { Pin = Value(PinLine), AccessKeyId = Value(KeyLine), SecretAccessKey = Value("export AWS_SECRET_ACCESS_KEY=") };
         bundle.Write(BundleOf(name));
 
-        string? Value(string start) => ShellEnvironment.FindValue(lines, start);
+        string? Value(string prefix) => ShellEnvironment.FindValue(lines, prefix);
     }
 
     /// <summary>Generates and stores the password of a user that is about to be created.</summary>

@@ -63,19 +63,19 @@ public sealed class CeremonyFolder(string root)
         return key;
     }
 
-    /// <summary>Lists the new and changed files. The list is never empty, because the script takes an empty one for a failure.</summary>
+    /// <summary>Lists the step's new and changed files, and .run/pid: an empty list would mean a failure.</summary>
     public void Succeed() => Write(".run/results", string.Concat(HashFiles().Except(_received).Select(file => file.Key + "\n")) + ".run/pid\n");
 
     public CeremonyFacts ReadFacts()
     {
         var chart = ReadChart(PathOf(Notes + "ceremony.json"));
-        var pods = Enumerable.Range(0, chart.Replicas).Select(pod => Parse($"{Notes}pod-{pod}", PodJson.Default.PodReport));
+        var podReports = Enumerable.Range(0, chart.Replicas).Select(pod => Parse($"{Notes}pod-{pod}", PodJson.Default.PodReport));
         return new(
             ReadLines(Notes + "arguments")[0],
             [.. ReadLines(Notes + "admins").Distinct()],
             chart,
             InitAnswers.Read(PathOf(Notes + "answers.json")),
-            [.. pods],
+            [.. podReports],
             ReadLines(Notes + "files"),
             Read(Notes + Cluster)?.Trim()
         );
@@ -142,7 +142,7 @@ public sealed class CeremonyFolder(string root)
 
     private IEnumerable<string> ListFiles() => Directory.GetFiles(root, "*", SearchOption.AllDirectories).Select(file => Path.GetRelativePath(root, file));
 
-    // The admins' bundle is left out, because the pods' addresses change.
+    // Hashes the files that may leave the pod. The admins' bundle is left out, because the pods' addresses change.
     private Dictionary<string, string> HashFiles() =>
         ListFiles()
             .Where(name => !name.StartsWith(Local, StringComparison.Ordinal) && Path.GetFileName(name) != Bundle.OfAdmins)

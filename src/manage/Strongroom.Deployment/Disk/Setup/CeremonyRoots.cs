@@ -76,13 +76,13 @@ public sealed class CeremonyRoots(string folder)
     public string Certificate(RootKind kind) => File.ReadAllText(CertificateFile(kind));
 
     /// <summary>Copies the roots' certificates into an HSM's folder, so that their dates are known while the roots are offline.</summary>
-    public void CopyCertificatesTo(string hsm) => WriteCertificates(hsm, Certificate);
+    public void CopyCertificatesTo(string hsmFolder) => WriteCertificates(hsmFolder, Certificate);
 
-    internal static void WriteCertificates(string hsm, Func<RootKind, string> read)
+    internal static void WriteCertificates(string hsmFolder, Func<RootKind, string> read)
     {
         foreach (var kind in Enum.GetValues<RootKind>())
         {
-            PrivateFile.Write(RootCertificateFile(hsm, kind), read(kind));
+            PrivateFile.Write(RootCertificateFile(hsmFolder, kind), read(kind));
         }
     }
 
@@ -152,8 +152,8 @@ public sealed class CeremonyRoots(string folder)
     /// <summary>Extends the roots if they would end before a new identity.</summary>
     internal void RenewIfShort(ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
-        using X509Certificate2 owner = X509Certificate2.CreateFromPem(Certificate(RootKind.Owner));
-        using X509Certificate2 manufacturer = X509Certificate2.CreateFromPem(Certificate(RootKind.Manufacturer));
+        using var owner = X509Certificate2.CreateFromPem(Certificate(RootKind.Owner));
+        using var manufacturer = X509Certificate2.CreateFromPem(Certificate(RootKind.Manufacturer));
         if (Earlier(owner.NotAfter, manufacturer.NotAfter) < now.AddYears(IdentityYears + 1))
         {
             Renew(passphrase, now);
@@ -180,11 +180,8 @@ public sealed class CeremonyRoots(string folder)
         }
     }
 
-    /// <summary>
-    /// Returns the first passphrase that opens the roots, and clears the others. The last one is returned without a
-    /// test.
-    /// </summary>
-    /// <param name="passphrases">At least one passphrase.</param>
+    /// <summary>Returns the first passphrase that opens the roots, and clears the others.</summary>
+    /// <param name="passphrases">At least one. If no earlier one fits, the last is returned without a test.</param>
     public byte[] Choose(byte[][] passphrases)
     {
         byte[]? chosen = null;
@@ -239,12 +236,12 @@ public sealed class CeremonyRoots(string folder)
             throw new RefusalException($"There is no {Name(kind)} identity CA in {folder}.", Problem.NoRoots, folder);
         }
 
-        var key = ReadKey(kind);
+        var keyPem = ReadKey(kind);
         try
         {
             using var certificate = X509CertificateLoader.LoadCertificateFromFile(CertificateFile(kind));
             using var ec = ECDsa.Create();
-            AuthorityKeyFile.Import(ec, key, passphrase);
+            AuthorityKeyFile.Import(ec, keyPem, passphrase);
             return certificate.CopyWithPrivateKey(ec);
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)

@@ -79,7 +79,8 @@ public sealed class DevelopmentFolder : IDisposable
     /// <summary>Deletes all keys and users. Nothing may run in the folder.</summary>
     public void Clear(DevelopmentRecord values)
     {
-        (values with { IsComplete = false, ClockAhead = TimeSpan.Zero, ClockUndone = TimeSpan.Zero }).Write(Layout);
+        var incomplete = values with { IsComplete = false, ClockAhead = TimeSpan.Zero, ClockUndone = TimeSpan.Zero };
+        incomplete.Write(Layout);
         foreach (var path in OwnNames.Select(name => Path.Combine(Layout.Root, name)))
         {
             IfPresent.DeleteFolder(path);
@@ -115,7 +116,7 @@ public sealed class DevelopmentFolder : IDisposable
             {
                 DeleteIfAbandoned(folder);
             }
-            catch (Exception kept) when (kept is IOException or UnauthorizedAccessException)
+            catch (Exception undeletable) when (undeletable is IOException or UnauthorizedAccessException)
             {
                 // Usually, a running `strongroom dev` has the lock. No old folder may prevent this start.
             }
@@ -132,9 +133,9 @@ public sealed class DevelopmentFolder : IDisposable
             return;
         }
 
-        using var held = File.Open(Path.Combine(folder, LockName), FileMode.Open, FileAccess.ReadWrite, FileShare.None);
+        using var heldLock = File.Open(Path.Combine(folder, LockName), FileMode.Open, FileAccess.ReadWrite, FileShare.None);
 
-        // The last holder of the lock may have removed the mark. An HSM ends a moment after its killed parent.
+        // Check the mark again under the lock. The HSM of a killed run may also still use the folder for a moment.
         if (File.Exists(mark) && !IsNamedByProcess(folder))
         {
             Directory.Delete(folder, recursive: true);

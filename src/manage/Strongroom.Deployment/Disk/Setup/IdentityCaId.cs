@@ -32,7 +32,7 @@ public static class IdentityCaId
         OfHsm(layout, Array.Find(DeploymentFile.Read(layout).Hsms, hsm => hsm.Cluster == cluster && layout.HasJoined(hsm.Id))?.Hsm);
 
     /// <summary>Whether a folder certainly has other CAs than the expected ones.</summary>
-    public static bool Differs(string ceremony, string? expected) => expected is not null && OfFolder(ceremony) is { } found && found != expected;
+    public static bool Differs(string ceremony, string? expected) => expected is not null && OfFolder(ceremony) is { } actual && actual != expected;
 
     /// <summary>Refuses CAs whose certificates the cluster would refuse.</summary>
     public static void Require(string ceremony, string? expected)

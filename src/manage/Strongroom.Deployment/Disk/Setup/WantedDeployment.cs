@@ -41,12 +41,12 @@ public sealed record WantedDeployment
         }
     }
 
-    // The serializer checks members for null, but not the items of lists.
+    // Returns the JSON paths of null items. The serializer checks only members for null.
     private static IEnumerable<string> NullItems(WantedDeployment wanted) =>
         [
             .. wanted.Regions.Where(region => region.Value is null).Select(region => $"regions.{region.Key}"),
             .. NullItems("hosts", wanted.Hosts),
-            .. wanted.Hosts.SelectMany((host, at) => NullItems($"hosts[{at}].reach", host?.Reach ?? [])),
+            .. wanted.Hosts.SelectMany((host, index) => NullItems($"hosts[{index}].reach", host?.Reach ?? [])),
             .. NullItems("cluster.hsms", wanted.Cluster?.Hsms ?? []),
         ];
 

@@ -50,7 +50,7 @@ public sealed class FindingList
         var obstacle = _causes.Concat(_withSymptoms).FirstOrDefault(finding => finding.Machine is null && (finding.Stops & calls) != Calls.None);
 
         // Follow the chain of explanations back to the finding that nothing explains.
-        while (obstacle is not null && Array.Find(_withSymptoms, next => Causes.Explains(next, obstacle)) is { } cause)
+        while (obstacle is not null && Array.Find(_withSymptoms, candidate => Causes.Explains(candidate, obstacle)) is { } cause)
         {
             obstacle = cause;
         }

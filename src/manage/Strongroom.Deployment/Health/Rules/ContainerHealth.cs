@@ -34,7 +34,7 @@ public static class ContainerHealth
         return silence ?? findings.AtLeast(Severity.Fault).FirstOrDefault(StopsServers);
     }
 
-    // `strongroom dev` may use a temporary folder.
+    // Finds the folder of a running `strongroom dev`, which may be temporary, from its HSM's --state DIR/hsms/HSM.
     private static Layout? FindDevelopment()
     {
         using var hsm = ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--exit-with-parent", "--development"]);

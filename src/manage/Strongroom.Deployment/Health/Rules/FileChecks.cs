@@ -20,7 +20,7 @@ using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Health.Rules;
 
-/// <summary>The checks that ask the code which owns a file. One that can't run becomes a finding, and does not stop the others.</summary>
+/// <summary>Runs the checks of the deployment's files. A check that can't run becomes a finding.</summary>
 internal static class FileChecks
 {
     // The endpoint saves the uses of access keys once a minute.
@@ -103,9 +103,9 @@ internal static class FileChecks
 
         return Try(() =>
         {
-            var list = MachineList.Find(layout);
-            var skipped = list is null ? null : new MemberUpgrade(list.Files, list.Member.Store).Check(version);
-            return skipped is null ? [] : [skipped];
+            var machines = MachineList.Find(layout);
+            var upgradeFinding = machines is null ? null : new MemberUpgrade(machines.Files, machines.Member.Store).Check(version);
+            return upgradeFinding is null ? [] : [upgradeFinding];
         });
     }
 

@@ -38,7 +38,7 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
         using var unfinishedChecks = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         try
         {
-            return await ReadAsync(TryStarts(isUnattended: true), new(deadline.Token), unfinishedChecks.Token);
+            return await ReadAsync(TryStarts(isUnattended: true), new TimeBudget(deadline.Token), unfinishedChecks.Token);
         }
         finally
         {
@@ -74,7 +74,8 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
             return new([.. checks, .. HostRules.OfDisks(facts.Status, facts.Host), Finding.Passed($"there is no deployment in {layout.Root} yet")]);
         }
 
-        return (facts with { Checked = [.. checks, .. await FileChecks.RunSlowAsync(layout, facts.Status, facts.Now, cancel)] }).Diagnose();
+        var slowChecks = await FileChecks.RunSlowAsync(layout, facts.Status, facts.Now, cancel);
+        return (facts with { Checked = [.. checks, .. slowChecks] }).Diagnose();
     }
 
     internal Task<HealthFacts> ReadWithoutTrialsAsync(CancellationToken cancel) => ReadAsync((_, _) => Task.FromResult(NoTrials), TimeBudget.Unlimited, cancel);
@@ -121,9 +122,8 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
             using var deadline = new AnswerDeadline(CertificatesWithin, cancel);
             var clusters = new ClusterControl(layout);
             var hsms = new RemoteHsms(await clusters.ClientOptionsAsync(clusters.Find(cluster.Key), deadline.Token));
-            return await Task.WhenAll(
-                cluster.Select(async hsm => (hsm.Hsm, await hsms.ProbeAsync(new(IPAddress.Parse(hsm.Address), HsmAddress.Port), cancel)))
-            );
+            IPEndPoint EndPointOf(HsmStatus hsm) => new(IPAddress.Parse(hsm.Address), HsmAddress.Port);
+            return await Task.WhenAll(cluster.Select(async hsm => (hsm.Hsm, await hsms.ProbeAsync(EndPointOf(hsm), cancel))));
         }
         catch (Exception failed) when (PreventsProbe(failed) && !cancel.IsCancellationRequested)
         {

@@ -16,7 +16,7 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
     // The owner of an external key sees each trial in a log, so this is also the shortest time between two trials.
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    // Anybody can read the metrics, so their readers can't cause more work than one look in this time.
+    // Anybody can read the metrics. This pause limits how many checks their readers can cause.
     private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(3);
 
     // Prometheus waits ten seconds by default.
@@ -47,13 +47,14 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
 
     public SpeedWatch Speed => speed;
 
-    /// <summary>Returns the faults of clock, ports, speed and certificates. It waits for no process.</summary>
-    /// <remarks>They make calls fail although the servers work.</remarks>
+    /// <summary>Returns the faults of clock, ports, speed and certificates, without waiting for a process.</summary>
+    /// <remarks>These faults make calls fail although the servers work.</remarks>
     public IEnumerable<Finding> ListOutages()
     {
         if (_certificates is not { } cached || Time.GetElapsedTime(cached.Ended) > CertificatesEvery)
         {
-            cached = new(new(CertificateRules.Find(layout, CertificateTable.OfServers(layout), Time.GetUtcNow())), Time.GetTimestamp());
+            var certificateFindings = CertificateRules.Find(layout, CertificateTable.OfServers(layout), Time.GetUtcNow());
+            cached = new CheckResult(new FindingList(certificateFindings), Time.GetTimestamp());
             _certificates = cached;
         }
 
@@ -83,7 +84,7 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
 
     public void Dispose() => _requests.Dispose();
 
-    private static FindingList FailedCheck(string cause) => new([new(FindingKind.CheckFailed, "health", cause)]);
+    private static FindingList FailedCheck(string cause) => new([new Finding(FindingKind.CheckFailed, "health", cause)]);
 
     private static (string Code, string Subject) NameOf(Finding finding) => (finding.Kind.Code, finding.Subject);
 

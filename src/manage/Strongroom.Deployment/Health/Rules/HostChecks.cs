@@ -10,7 +10,7 @@ internal static unsafe partial class HostChecks
     // Each HSM locks this much memory for its keys (SecretArena).
     private const long LockedMemory = 4 << 20;
     private const int NotSynchronised = 5; // TIME_ERROR, adjtimex(2)
-    private static readonly (string Program, string Remedy, string For)[] Programs =
+    private static readonly (string Name, string Remedy, string For)[] Programs =
     [
         ("openssl", "apt-get install openssl", "to act as your CA"),
         ("pkcs11-tool", "apt-get install opensc", "for quickstart's first signature"),
@@ -21,20 +21,15 @@ internal static unsafe partial class HostChecks
     public static IEnumerable<Finding> Run(Layout layout, string searchPath, bool isRunning)
     {
         var unfit = isRunning ? FindingKind.HostAdvice : FindingKind.HostUnfit;
-        return
-        [
-            Environment.IsPrivilegedProcess ? Finding.Passed("root may lock memory") : Memory(ThisHost.ReadLimits(), unfit),
-            CheckPorts(layout, unfit),
-            CheckClock(),
-            .. Programs
-                .Where(_ => !ThisHost.IsImage)
-                .Select(program =>
-                    ThisHost.HasProgram(program.Program, searchPath)
-                        ? Finding.Passed($"{program.Program} is installed")
-                        : new(FindingKind.HostAdvice, program.Program, $"{program.Program} is not installed; it is needed {program.For}", program.Remedy)
-                ),
-        ];
+        var memory = Environment.IsPrivilegedProcess ? Finding.Passed("root may lock memory") : Memory(ThisHost.ReadLimits(), unfit);
+        var programs = ThisHost.IsImage ? [] : Programs.Select(program => CheckInstalled(program, searchPath));
+        return [memory, CheckPorts(layout, unfit), CheckClock(), .. programs];
     }
+
+    private static Finding CheckInstalled((string Name, string Remedy, string For) program, string searchPath) =>
+        ThisHost.HasProgram(program.Name, searchPath)
+            ? Finding.Passed($"{program.Name} is installed")
+            : new(FindingKind.HostAdvice, program.Name, $"{program.Name} is not installed; it is needed {program.For}", program.Remedy);
 
     /// <summary>Checks the hard limit for locked memory in the lines of /proc/PID/limits. An HSM raises its soft limit to that.</summary>
     internal static Finding Memory(string[] limits, FindingKind unfit)

@@ -35,12 +35,12 @@ public sealed record HostFacts
     internal static HostFacts Read(Layout layout, DeploymentStatus status)
     {
         var disk = ThisHost.MeasureDisk(layout);
-        var list = MachineList.Find(layout);
+        var machines = MachineList.Find(layout);
         var addresses = status
             .Hsms.Where(hsm => hsm.State == HsmRunState.Down)
             .Select(hsm => HsmSettings.ReadAddress(layout, hsm.Id))
-            .Prepend(list?.Member.Address);
-        var isNetworked = list is { Known.Length: > 1 } && !IPAddress.IsLoopback(IPAddress.Parse(list.Member.Address));
+            .Prepend(machines?.Member.Address);
+        var isNetworked = machines is { Known.Length: > 1 } && !IPAddress.IsLoopback(IPAddress.Parse(machines.Member.Address));
         var needsBalancer = isNetworked && status.Endpoint is { IsServing: true };
 
         // A folder that was moved away from its service runs the servers itself.
@@ -51,8 +51,9 @@ public sealed record HostFacts
             IsDiskFull = disk.IsFull,
             WriteFault = DeploymentFile.FindWriteFault(layout),
             LostAddress = addresses.FirstOrDefault(IsLost),
-            IsMember = list is not null,
-            ToMoveEndpoint = needsBalancer && StoreMove.ToMoveEndpoint(layout, list!.Member.Address) is [_, ..] commands ? string.Join('\n', commands) : null,
+            IsMember = machines is not null,
+            ToMoveEndpoint =
+                needsBalancer && StoreMove.ToMoveEndpoint(layout, machines!.Member.Address) is [_, ..] commands ? string.Join('\n', commands) : null,
             IsServersUnitStopped = status.AreServersSilent && hasUnit && UnixUser.Listening(LauncherUnit.OfServers(layout).SocketPath) is null,
         };
     }

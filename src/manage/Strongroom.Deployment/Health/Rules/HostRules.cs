@@ -23,7 +23,7 @@ internal static class HostRules
     public static IEnumerable<Finding> OfDisks(DeploymentStatus status, HostFacts host)
     {
         string[] fullHsmDisks = [.. from hsm in status.Hsms from disk in hsm.Report.FullDisks select $"{hsm.Hsm}: the disk of its {disk} is full"];
-        var free = $"{host.FreeBytes >> 20} MiB are free on the disk of {status.Directory}";
+        var freeSpaceText = $"{host.FreeBytes >> 20} MiB are free on the disk of {status.Directory}";
         if (host.IsDiskFull)
         {
             yield return new(FindingKind.DiskFull, status.Directory, $"this machine's disk is full, so {status.Directory} can't get new files");
@@ -34,7 +34,9 @@ internal static class HostRules
         }
         else
         {
-            yield return host.FreeBytes < MinFreeBytes ? new(FindingKind.DiskNearlyFull, status.Directory, $"only {free}") : Finding.Passed(free);
+            yield return host.FreeBytes < MinFreeBytes
+                ? new(FindingKind.DiskNearlyFull, status.Directory, $"only {freeSpaceText}")
+                : Finding.Passed(freeSpaceText);
         }
 
         if (host.WriteFault is { } fault)

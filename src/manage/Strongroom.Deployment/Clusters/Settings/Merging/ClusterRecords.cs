@@ -51,12 +51,13 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
 
     public (RecordSet Records, DateTimeOffset Changed)? Read()
     {
-        var isPaused = _failure?.Paused is { } since && TimeProvider.System.GetElapsedTime(since) < PauseAfterSilence;
+        var isPaused = _failure?.Paused is { } pausedAt && TimeProvider.System.GetElapsedTime(pausedAt) < PauseAfterSilence;
         var snapshot = isPaused ? null : TryRead();
         return snapshot is null ? null : (snapshot.Records, snapshot.Changed);
     }
 
-    /// <summary>Whether admins must approve changes that keep fewer logs or backups. The HSM adds this record to those that it returns.</summary>
+    /// <summary>Whether admins must approve changes that keep fewer logs or backups.</summary>
+    /// <remarks>The HSM adds the record cluster/quorum to those that it returns.</remarks>
     public static bool HasQuorum(RecordSet records) => records.ContentOf("cluster/quorum") is not null;
 
     public static bool HasOpenJob(RecordSet records, string name) =>
@@ -101,6 +102,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         throw NotCommitted($"Nothing was changed, because other changes of the settings of {cluster} came first");
     }
 
+    // Returns null if the HSM does not report, or has failed to do so a short time ago.
     private SettingsReport? TryReadSettings(HsmRecord hsm)
     {
         var time = TimeProvider.System;
@@ -113,7 +115,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         {
             return Call(hsm, control => ClusterControl.ReadReportAsync(control, CancellationToken.None)).Settings;
         }
-        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException)
+        catch (Exception error) when (error is HsmRefusedException or HsmUnreachableException)
         {
             _failedReports[hsm.Id] = time.GetTimestamp();
             return null;

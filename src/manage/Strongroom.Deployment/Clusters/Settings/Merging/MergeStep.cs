@@ -3,7 +3,6 @@ namespace Strongroom.Deployment.Clusters.Settings.Merging;
 /// <summary>The next step for a machine's copy of a shared value.</summary>
 internal enum MergeStep
 {
-    /// <summary>Nothing needs to be done.</summary>
     None,
 
     /// <summary>Both copies are equal. The machine notes that as their common value.</summary>

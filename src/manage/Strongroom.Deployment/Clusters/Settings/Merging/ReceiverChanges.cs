@@ -3,16 +3,14 @@ using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.Deployment.Clusters.Settings.Merging;
 
-/// <summary>
-/// The receivers that the cluster has deleted and added since a machine's last merge. A file with a pending edit does
-/// not follow the cluster's value, but it must follow these changes.
-/// </summary>
+/// <summary>The audit receivers that the cluster has deleted and added since a machine's last merge.</summary>
+/// <remarks>A file with a pending edit does not get the cluster's value, but it must get these changes.</remarks>
 internal sealed record ReceiverChanges(JsonNode[] Deleted, JsonNode[] Added)
 {
     public const string Setting = "hsm/" + InheritedSettings.Audit;
     public const int MaxReceivers = 8;
 
-    /// <summary>Returns null if there are no changes, or if they are unknown.</summary>
+    /// <summary>Compares the record with the last merged value. Returns null if no change is known.</summary>
     public static ReceiverChanges? Find(CommonValue? common, SharedValue? shared)
     {
         if (common is null || shared is not { Name: Setting } || shared.Revision <= common.Revision)
@@ -48,10 +46,12 @@ internal sealed record ReceiverChanges(JsonNode[] Deleted, JsonNode[] Added)
         return this with { Added = Array.FindAll(Added, receiver => Contains(receivers, receiver)) };
     }
 
-    /// <summary>Returns the changed audit settings. They stay valid: a receiver needs a free name and room.</summary>
+    /// <summary>Returns the changed audit settings, or null if they are empty.</summary>
+    /// <remarks>They stay valid: a receiver is added only if its name is free and the list has room.</remarks>
     public JsonNode? ApplyTo(string? json)
     {
-        var receivers = Array.FindAll(ReceiversIn(json), one => !Deleted.Any(other => KeyOf(other) == KeyOf(one)));
+        bool IsDeleted(JsonNode receiver) => Deleted.Any(deleted => KeyOf(deleted) == KeyOf(receiver));
+        var receivers = Array.FindAll(ReceiversIn(json), receiver => !IsDeleted(receiver));
         var added = Added.ExceptBy(receivers.Select(NameOf), NameOf).Take(MaxReceivers - receivers.Length);
         JsonArray forward = [.. receivers.Concat(added).Select(receiver => receiver.DeepClone())];
         var audit = JsonNode.Parse(json ?? "{}")!.AsObject();

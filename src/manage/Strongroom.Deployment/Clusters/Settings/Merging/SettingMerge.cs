@@ -52,20 +52,24 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         using var heldLock = store.Files.Lock();
         var json = SharedValue.JsonOf(value);
         var knownRevision = store.Files.CommonOf(setting)?.Revision ?? 0;
-        var committed = store.Change(all => all.With(SharedValue.Kind, SharedValue.After(Find(all, setting), knownRevision, isNew: true, setting.Name, json)));
+        var committed = store.Change(records =>
+        {
+            var next = SharedValue.After(Find(records, setting), knownRevision, isNew: true, setting.Name, json);
+            return records.With(SharedValue.Kind, next);
+        });
         write();
         store.Files.Remember(setting, Find(committed, setting), written: null);
     }
 
     /// <summary>Copies the store's values into the files of those settings that have no value here.</summary>
-    public void Inherit(Func<RecordSet, IEnumerable<SharedSetting>> meant)
+    public void Inherit(Func<RecordSet, IEnumerable<SharedSetting>> selectSettings)
     {
         if (store.Read()?.Records is not { } records)
         {
             return;
         }
 
-        var unset = meant(records).Where(setting => Compare(setting, records) is (MergeStep.Follow, Own: null)).ToArray();
+        var unset = selectSettings(records).Where(setting => Compare(setting, records) is (MergeStep.Follow, Own: null)).ToArray();
         foreach (var setting in unset)
         {
             Update(setting);
@@ -84,7 +88,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         // The state of files and records when they were last all equal. Null if that is not known.
         var settledInputs = isRestored ? null : settled?.Find(store);
 
-        // Without other machines, each commit also changes a file here. So the HSM need not be asked.
+        // On a single machine, each commit also changes a local file. So unchanged files prove unchanged records.
         if (settledInputs is not null && store is ClusterRecords { HasOtherMachines: false } && AreUnchanged(settledInputs))
         {
             return;
@@ -120,7 +124,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             }
             catch (RefusalException waiting) when (waiting.Problem == Problem.ApprovalNeeded)
             {
-                // Check reports it. Admins need time, so the next regular comparison is early enough.
+                // Check reports the open request. Admins need time, so the next regular comparison is early enough.
                 mayEndRestore = false;
                 pendingApprovals.Add(waiting.Message);
             }
@@ -201,30 +205,31 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     // Decides how to merge a setting. Also returns its JSON in this machine's file, or null if the file has no value.
     private (MergeStep Step, string? Own) Compare(SharedSetting setting, RecordSet records)
     {
-        var common = store.Files.CommonOf(setting);
+        var lastMerged = store.Files.CommonOf(setting);
         var shared = Find(records, setting);
-        var ownJson = SharedValue.JsonOf(ReadOwn());
-        var isRestored = common is null && store.Files.IsRestored;
+        var ownJson = SharedValue.JsonOf(ReadLocalValue());
+        var isRestored = lastMerged is null && store.Files.IsRestored;
         var isOnlyInRecord = ownJson is null && shared?.Json is not null;
         var isLeftOut = isRestored && isOnlyInRecord && setting.IsLeftOutOfTrials && store.Files.IsTrial;
         var context = new MergeContext(setting.IsEssential, isRestored, setting.IsRestoredAsFile, isLeftOut);
-        var step = SettingRules.Decide(ownJson, shared, common, context);
-        if (step is MergeStep.Commit or MergeStep.Conflict && ReceiverChanges.Find(common, shared) is not null)
+        var step = SettingRules.Decide(ownJson, shared, lastMerged, context);
+        if (step is MergeStep.Commit or MergeStep.Conflict && ReceiverChanges.Find(lastMerged, shared) is not null)
         {
             return (MergeStep.FollowReceivers, ownJson);
         }
 
         // Release 0.10.0 has stored only the hash of the common value. Remember adds the JSON for ReceiverChanges.
-        var lacksJson = setting.Name == ReceiverChanges.Setting && common is { Hash: not null, Json: null };
+        var lacksJson = setting.Name == ReceiverChanges.Setting && lastMerged is { Hash: not null, Json: null };
         return (step == MergeStep.None && lacksJson ? MergeStep.Remember : step, ownJson);
 
-        JsonNode? ReadOwn()
+        JsonNode? ReadLocalValue()
         {
             try
             {
                 return setting.Read();
             }
-            catch (IOException missing) when ((missing is FileNotFoundException or DirectoryNotFoundException) && common is null && shared?.Json is not null)
+            catch (IOException missing)
+                when ((missing is FileNotFoundException or DirectoryNotFoundException) && lastMerged is null && shared?.Json is not null)
             {
                 return null; // A restored setting names a file of the lost machine.
             }
@@ -243,7 +248,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
 
         var (step, ownJson) = Compare(setting, records);
         var shared = Find(records, setting);
-        var common = store.Files.CommonOf(setting);
+        var lastMerged = store.Files.CommonOf(setting);
         switch (step)
         {
             case MergeStep.Follow:
@@ -252,21 +257,21 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                 return true;
             // The common value changes too, so that the edit stays the only difference from it.
             case MergeStep.FollowReceivers:
-                var changes = ReceiverChanges.Find(common, shared)!;
+                var changes = ReceiverChanges.Find(lastMerged, shared)!;
                 var followed = changes.ApplyTo(ownJson);
-                var commonValue = changes.AsFollowedBy(SharedValue.JsonOf(followed)).ApplyTo(common!.Json);
+                var commonValue = changes.AsFollowedBy(SharedValue.JsonOf(followed)).ApplyTo(lastMerged!.Json);
                 var commonJson = SharedValue.JsonOf(commonValue);
                 setting.Write(followed);
                 store.Files.Remember(setting, shared! with { Json = commonJson }, DateTime.UtcNow);
                 return true;
-            // An edit waits for its check, except after a restore. A restored HSM checks it when it is accepted.
-            case MergeStep.Commit when setting.PendingCheck is null || (common is null && store.Files.IsRestored):
-                var isEdited = SharedValue.HashOf(ownJson) != common?.Hash;
-                var next = SharedValue.After(shared, common?.Revision ?? 0, isNew: isEdited, setting.Name, ownJson);
+            // An edit is committed only after it was checked. A restored HSM checks it when admins accept the store.
+            case MergeStep.Commit when setting.PendingCheck is null || (lastMerged is null && store.Files.IsRestored):
+                var isEdited = SharedValue.HashOf(ownJson) != lastMerged?.Hash;
+                var next = SharedValue.After(shared, lastMerged?.Revision ?? 0, isNew: isEdited, setting.Name, ownJson);
                 Commit(setting, shared, next);
                 return false;
             case MergeStep.Remember:
-                store.Files.Remember(setting, shared, common?.Written);
+                store.Files.Remember(setting, shared, lastMerged?.Written);
                 return false;
             default:
                 return false;

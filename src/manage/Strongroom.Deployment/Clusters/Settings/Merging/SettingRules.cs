@@ -4,18 +4,18 @@ namespace Strongroom.Deployment.Clusters.Settings.Merging;
 internal static class SettingRules
 {
     /// <summary>Decides a three-way merge. Commit updates the record, and Follow updates the file.</summary>
-    /// <param name="own">The JSON in this machine's file. Null if the file has no value.</param>
+    /// <param name="fileJson">The JSON in this machine's file. Null if the file has no value.</param>
     /// <param name="shared">The record. Null if the store has none.</param>
-    /// <param name="common">The last value that both had. Null if they were never merged.</param>
-    public static MergeStep Decide(string? own, SharedValue? shared, CommonValue? common, MergeContext context)
+    /// <param name="lastMerged">The last value that both had. Null if they were never merged.</param>
+    public static MergeStep Decide(string? fileJson, SharedValue? shared, CommonValue? lastMerged, MergeContext context)
     {
-        var isFirstAfterRestore = context.IsRestored && common is null;
-        var isFileUnchanged = SharedValue.HashOf(own) == common?.Hash;
+        var isFirstAfterRestore = context.IsRestored && lastMerged is null;
+        var isFileUnchanged = SharedValue.HashOf(fileJson) == lastMerged?.Hash;
         var sharedJson = shared?.Json;
         var revision = shared?.Revision ?? 0;
-        var knownRevision = common?.Revision ?? 0;
+        var knownRevision = lastMerged?.Revision ?? 0;
 
-        if (own == sharedJson)
+        if (fileJson == sharedJson)
         {
             var isRemembered = isFileUnchanged && revision == knownRevision && !isFirstAfterRestore;
             return isRemembered ? MergeStep.None : MergeStep.Remember;
@@ -35,13 +35,13 @@ internal static class SettingRules
 
         // In a trial, the commit removes the value, so that nothing is written to the original's repository or receivers.
         var isLeftOutOfTrial = isFirstAfterRestore && context.IsLeftOut;
-        var wasSetBeforeRestore = isFirstAfterRestore && own is not null;
+        var wasSetBeforeRestore = isFirstAfterRestore && fileJson is not null;
         if (wasSetBeforeRestore || isLeftOutOfTrial)
         {
             return MergeStep.Commit;
         }
 
-        var fileLacksEssentialValue = context.IsEssential && own is null;
+        var fileLacksEssentialValue = context.IsEssential && fileJson is null;
         if (fileLacksEssentialValue)
         {
             return MergeStep.Follow;
@@ -60,14 +60,14 @@ internal static class SettingRules
         }
 
         // If both copies have changed, a new value wins against a removal.
-        var isRecordUnchanged = SharedValue.HashOf(sharedJson) == common?.Hash;
+        var isRecordUnchanged = SharedValue.HashOf(sharedJson) == lastMerged?.Hash;
         var wasRemovedElsewhere = sharedJson is null;
         if (isRecordUnchanged || wasRemovedElsewhere)
         {
             return MergeStep.Commit;
         }
 
-        var wasRemovedHere = own is null;
+        var wasRemovedHere = fileJson is null;
         return wasRemovedHere ? MergeStep.Follow : MergeStep.Conflict;
     }
 }

@@ -17,18 +17,18 @@ internal sealed record SharedValue(string Name, string? Json, long Revision)
 
     /// <summary>Returns the record that replaces a stored one.</summary>
     /// <param name="known">The newest revision that this machine has seen.</param>
-    /// <param name="isNew">False if the value is still that of the known revision.</param>
+    /// <param name="isNew">Whether this machine has changed the value since that revision.</param>
     public static SharedValue After(SharedValue? stored, long known, bool isNew, string name, string? json)
     {
-        var revision = stored?.Revision ?? 0;
-        if (stored is not null && stored.Json == json && revision >= known)
+        var storedRevision = stored?.Revision ?? 0;
+        if (stored is not null && stored.Json == json && storedRevision >= known)
         {
             return stored;
         }
 
         // A value that the store has lost keeps its revision, so a machine with a later one can still replace it.
-        var keepsRevision = !isNew && known > revision;
-        return new(name, json, keepsRevision ? known : Math.Max(known, revision) + 1);
+        var keepsRevision = !isNew && known > storedRevision;
+        return new(name, json, keepsRevision ? known : Math.Max(known, storedRevision) + 1);
     }
 
     /// <summary>Identifies a value without revealing it.</summary>

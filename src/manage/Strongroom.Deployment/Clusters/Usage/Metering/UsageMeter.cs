@@ -36,9 +36,9 @@ public sealed class UsageMeter(Layout layout, TimeProvider time, ILogger log)
         var now = new UsageMark(ThisHost.ReadBootId(), ThisHost.ReadUptimeSeconds(), time.GetUtcNow(), []);
         var snapshots = clusters.Select(cluster => new UsageSnapshot(
             cluster.Cluster,
-            owners.FirstOrDefault(owner => owner.Cluster == cluster.Cluster)?.Account ?? "",
-            hsms.Where(hsm => hsm.Cluster == cluster.Cluster).ToDictionary(hsm => hsm.Hsm, hsm => hsm.Operations),
-            backups[cluster.Cluster].Sum(backup => backup.Bytes)
+            Account: owners.FirstOrDefault(owner => owner.Cluster == cluster.Cluster)?.Account ?? "",
+            Hsms: hsms.Where(hsm => hsm.Cluster == cluster.Cluster).ToDictionary(hsm => hsm.Hsm, hsm => hsm.Operations),
+            BackupBytes: backups[cluster.Cluster].Sum(backup => backup.Bytes)
         ));
         UsageFile.Write(layout, UsageFile.Add(UsageFile.Read(layout), now, snapshots));
     }
