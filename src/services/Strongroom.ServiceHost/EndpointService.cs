@@ -11,7 +11,7 @@ using Strongroom.ServiceHost.Development;
 
 namespace Strongroom.ServiceHost;
 
-/// <summary>Serves the endpoint as soon as the deployment has one. </summary>
+/// <summary>Serves the endpoint as soon as the deployment has one.</summary>
 /// <param name="apis">The APIs that are served in addition to STS and the CloudHSM API.</param>
 /// <param name="time">The clock for signatures and for the pause between two attempts.</param>
 /// <param name="calls">Counts the calls; null if they are not counted.</param>
@@ -136,7 +136,7 @@ internal sealed class EndpointService(
         }
     }
 
-    // If a file can't be read now, for example because of a typing error, the endpoint continues to serve. `strongroom status` names the file.
+    // An unreadable file counts as unchanged, so a typo does not stop the endpoint. `strongroom status` names the file.
     internal static bool HasChanged(Func<bool> isChanged)
     {
         try

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 
 namespace Strongroom.ServiceHost;
 
-/// <summary>The log messages of the process that runs the servers.</summary>
 internal static partial class Log
 {
     [LoggerMessage(1009, LogLevel.Information, "AWS's APIs are served at {Url}")]

@@ -26,10 +26,8 @@ using Strongroom.Xks;
 
 namespace Strongroom.ServiceHost;
 
-/// <summary>
-/// The endpoint with the KMS, the XKS proxy, Vault's API and KMIP. They share one process, because they use the same KMS. They open only the files that
-/// <see cref="ServersFolders"/> shares, and ask the control plane for everything else.
-/// </summary>
+/// <summary>The endpoint with the KMS, XKS proxy, Vault's API and KMIP: one process, as they share the KMS.</summary>
+/// <remarks>They open only what <see cref="ServersFolders"/> shares, and ask the control plane for the rest.</remarks>
 internal sealed class NetworkServers : IDisposable
 {
     // How many commands can change the deployment's records at the same time. Further ones wait.
@@ -192,7 +190,7 @@ internal sealed class NetworkServers : IDisposable
         }
         catch (RefusalException) when (_loops.Trouble is { } trouble)
         {
-            return new([], [], trouble);
+            return new ControlState(Outages: [], Findings: [], trouble); // The control plane does not answer.
         }
     }
 

@@ -8,10 +8,8 @@ using Strongroom.Tls;
 
 namespace Strongroom.ServiceHost;
 
-/// <summary>
-/// The servers and the console use the mode of the KMS's cluster, or else of the first cluster. Their FIPS provider is that of this cluster's HSM on this
-/// machine, or else the machine's.
-/// </summary>
+/// <summary>The FIPS mode of servers and console: that of the KMS's cluster, or else of the first cluster.</summary>
+/// <remarks>Their FIPS provider is that of this cluster's HSM on this machine, or else the machine's.</remarks>
 public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
 {
     // A process of the servers' own user can't read the HSMs' files.
@@ -26,7 +24,6 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
     // The module's configuration contains its checksum, so it tells two modules at the same path apart.
     private string? Installation { get; init; }
 
-    // What this process has applied.
     private static ServersFips Present { get; set; } = new(IsFipsMode: false, Module: null);
 
     /// <summary>Applies the FIPS settings from the control plane. Call this before any cryptography.</summary>
@@ -48,6 +45,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
         _ = Task.Run(() => WatchAsync(layout, restart, stop), stop);
     }
 
+    // Calls `restart` once the FIPS settings have changed and their module, if any, passes its check.
     private static async Task WatchAsync(Layout layout, Action restart, CancellationToken stop)
     {
         var poll = new PollTimer(TimeSpan.MaxValue) { Interval = Interval };
@@ -80,7 +78,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
         return compared != Present && !losesModule;
     }
 
-    // Returns null if a file is damaged. The servers report that themselves.
+    // Reads the FIPS settings that the servers should use. Returns null for a damaged file, which the servers report.
     private static (ServersFips Choice, bool HasKms)? TryFind(Layout layout)
     {
         try

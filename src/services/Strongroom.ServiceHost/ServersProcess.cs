@@ -11,10 +11,8 @@ using Strongroom.WebConsole;
 
 namespace Strongroom.ServiceHost;
 
-/// <summary>
-/// Runs the <see cref="ControlService"/>, which needs all of DIR, and the <see cref="NetworkServers"/>. If the servers have a user of their own, they run in a
-/// second process, and both processes end together.
-/// </summary>
+/// <summary>Runs the <see cref="ControlService"/> (needs all of DIR) and the <see cref="NetworkServers"/>.</summary>
+/// <remarks>Servers with a user of their own run in a second process. Both processes end together.</remarks>
 public static class ServersProcess
 {
     /// <summary>Runs the control plane and the servers in this process.</summary>

@@ -3,10 +3,8 @@ using System.Text.Json.Nodes;
 
 namespace Strongroom.Trail;
 
-/// <summary>
-/// The refusals of one caller that wait to be logged. One event counts only those with the same keys, operation and error, so that a search for any of
-/// them finds it. Not thread-safe.
-/// </summary>
+/// <summary>The refusals of one caller that wait to be logged. Not thread-safe.</summary>
+/// <remarks>One event counts only refusals with the same keys, operation and error, so searches find it.</remarks>
 public sealed class CountedRefusals
 {
     /// <summary>Refusals of further kinds share one event, which every search reports.</summary>
@@ -53,7 +51,9 @@ public sealed class CountedRefusals
             kind = Mixed;
         }
 
-        _kinds[kind] = _kinds.TryGetValue(kind, out var counted) ? (refused, counted.Others + 1, counted.Since) : (refused, 0, (string?)refused["eventTime"]);
+        _kinds[kind] = _kinds.TryGetValue(kind, out var counted)
+            ? (Newest: refused, Others: counted.Others + 1, counted.Since)
+            : (Newest: refused, Others: 0, Since: (string?)refused["eventTime"]);
     }
 
     /// <summary>Removes the kind that has waited longest, and returns its newest event with the count of the others.</summary>
@@ -63,12 +63,12 @@ public sealed class CountedRefusals
         _kinds.RemoveAt(0);
         if (others > 0)
         {
-            var notes = newest["additionalEventData"] ??= new JsonObject();
-            notes["refusalsNotLogged"] = others;
-            notes["refusalsSince"] = since;
+            var extraData = newest["additionalEventData"] ??= new JsonObject();
+            extraData["refusalsNotLogged"] = others;
+            extraData["refusalsSince"] = since;
             if (kind == Mixed)
             {
-                notes["standsFor"] = Mixed;
+                extraData["standsFor"] = Mixed;
             }
         }
 

@@ -17,13 +17,14 @@ internal static class EventCut
     private static readonly string[] ChosenByCaller = ["awsRegion", "userAgent", "errorMessage", "requestParameters", "responseElements"];
     private static readonly (int Text, int Items)[] Steps = [(1024, 64), (512, 32), (128, 32), (64, 8), (32, 0)];
 
+    /// <summary>Cuts the event in place, with ever stricter limits, until it fits or the strictest is used.</summary>
     public static void Apply(JsonObject logged, int maxBytes)
     {
-        foreach (var step in Steps)
+        foreach (var limits in Steps)
         {
             foreach (var name in ChosenByCaller.Where(logged.ContainsKey))
             {
-                logged[name] = Cut(logged[name], step, depth: 0);
+                logged[name] = Cut(logged[name], limits, depth: 0);
             }
 
             // The JSON has only ASCII characters, so its length is its size in bytes.
@@ -40,18 +41,19 @@ internal static class EventCut
         var parameters = logged["requestParameters"] as JsonObject ?? [];
 
         // Take the policies out, cut the rest, and put them back.
-        var rights = parameters.Where(parameter => PolicyNames.Contains(parameter.Key) && $"{parameter.Value}".Length <= MaxRights).ToList();
-        rights.ForEach(parameter => parameters.Remove(parameter.Key));
+        var policies = parameters.Where(parameter => PolicyNames.Contains(parameter.Key) && $"{parameter.Value}".Length <= MaxRights).ToList();
+        policies.ForEach(parameter => parameters.Remove(parameter.Key));
         var isLong = logged.ToJsonString().Length > maxBytes;
         if (isLong)
         {
             Apply(logged, maxBytes);
         }
 
-        rights.ForEach(parameter => logged["requestParameters"]![parameter.Key] = parameter.Value);
+        policies.ForEach(parameter => logged["requestParameters"]![parameter.Key] = parameter.Value);
         return isLong;
     }
 
+    // Copies a value with shorter texts and lists. Depth 0 is a member of the event, and depth 1 is a parameter.
     private static JsonNode? Cut(JsonNode? value, (int Text, int Items) max, int depth)
     {
         switch (value)

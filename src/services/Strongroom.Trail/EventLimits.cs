@@ -3,10 +3,8 @@ using System.Text.Json.Nodes;
 
 namespace Strongroom.Trail;
 
-/// <summary>
-/// Keeps a caller from pushing other events out of the log with large or refused calls. Every API passes its events through here. The event of a call that
-/// may have changed something is never left out. Thread-safe.
-/// </summary>
+/// <summary>Keeps large or refused calls from pushing other events out of the log. Thread-safe.</summary>
+/// <remarks>All APIs' events pass through here. A call that may have changed something is never left out.</remarks>
 public sealed class EventLimits(TimeProvider time)
 {
     /// <summary>Longer events are cut.</summary>
@@ -33,7 +31,8 @@ public sealed class EventLimits(TimeProvider time)
 
     private long Second => time.GetTimestamp() / time.TimestampFrequency;
 
-    /// <summary>Cuts a long event. A refusal may only be counted: then returns nothing, or an earlier one.</summary>
+    /// <summary>Returns the event to log, cut if it is too long.</summary>
+    /// <returns>For a rate-limited refusal, nothing or an earlier refusal that was waiting.</returns>
     public ReadOnlySpan<byte> Apply(ReadOnlySpan<byte> json)
     {
         if (json.Length <= MaxBytes && json.IndexOf("\"errorCode\":"u8) < 0)
@@ -62,7 +61,7 @@ public sealed class EventLimits(TimeProvider time)
         return logged["errorCode"] is null ? BytesOf(logged) : LogOrCount(logged);
     }
 
-    /// <summary>Returns the counted refusals whose turn has come. So a count is also logged if no further refusal follows.</summary>
+    /// <summary>Returns waiting refusals that the rate limit now allows, so they need no later refusal.</summary>
     /// <param name="isLast">Whether the server stops, so that nothing may wait.</param>
     internal List<byte[]> TakeCounted(bool isLast)
     {
@@ -122,6 +121,7 @@ public sealed class EventLimits(TimeProvider time)
 
     private static byte[] BytesOf(JsonObject logged) => Encoding.UTF8.GetBytes(logged.ToJsonString());
 
+    // Queues a refusal. Returns the caller's next event to log, or nothing if the caller is over its rate limit.
     private byte[] LogOrCount(JsonObject refused)
     {
         var caller = CallerOf(refused["userIdentity"]);

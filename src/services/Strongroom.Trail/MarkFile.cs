@@ -34,7 +34,7 @@ public static class MarkFile
     /// <summary>Returns the length of the complete lines in the part's file of marks. These never change.</summary>
     public static long FinalLength(TrailPart part)
     {
-        using var file = (part with { Form = PartForm.Gone }).OpenFile();
+        using var file = (part with { Form = PartForm.Gone }).OpenFile(); // This form's file is the file of marks.
         return EndOfLines(file);
     }
 
@@ -46,7 +46,7 @@ public static class MarkFile
         return last is { Signature: null } ? Read(part).FindLast(mark => mark.Signature is not null) : last;
     }
 
-    /// <summary>Appends a line durably, in place of one that a crash has cut off.</summary>
+    /// <summary>Appends a line durably. It replaces an incomplete last line, which a crash can leave.</summary>
     internal static void Append(TrailPart part, string line)
     {
         using var file = TrailLog.OpenAtEnd(part.Marks);
@@ -83,13 +83,14 @@ public static class MarkFile
         return lines is [var last, var mark] && IsSignature(last) ? [mark, last] : [.. lines.Take(1)];
     }
 
-    private static List<SignedMark> Read(TrailPart part, Func<Stream, IEnumerable<ReadOnlyMemory<byte>>> lines)
+    // Parses the selected lines, and attaches each signature to the mark before it.
+    private static List<SignedMark> Read(TrailPart part, Func<Stream, IEnumerable<ReadOnlyMemory<byte>>> selectLines)
     {
         List<SignedMark> marks = [];
         try
         {
             using var content = part.OpenStored(part.Marks);
-            foreach (var line in lines(content))
+            foreach (var line in selectLines(content))
             {
                 if (IsSignature(line) && marks is [.., { Signature: null } last])
                 {

@@ -8,9 +8,6 @@ namespace Strongroom.Trail;
 internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
 {
     private readonly TrailPart? _stored = archive is null ? null : local with { Folder = archive.Location, Archive = archive };
-    private SignedMark? _first;
-    private SignedMark? _last;
-    private SignedMark? _lastSigned;
 
     public TrailPart Local => local;
 
@@ -35,13 +32,13 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
         }
     }
 
-    public SignedMark? First => _first ??= ReadMark(MarkFile.ReadFirst);
+    public SignedMark? First => field ??= ReadMark(MarkFile.ReadFirst);
 
-    public SignedMark? Last => _last ??= ReadMark(MarkFile.ReadLast);
+    public SignedMark? Last => field ??= ReadMark(MarkFile.ReadLast);
 
-    public SignedMark? LastSigned => _lastSigned ??= ReadMark(MarkFile.ReadLastSigned);
+    public SignedMark? LastSigned => field ??= ReadMark(MarkFile.ReadLastSigned);
 
-    /// <summary>Why a reader got less than the listed files promise; null if none did.</summary>
+    /// <summary>The first error that kept a reader from a listed file; null if there was none.</summary>
     public Exception? Failure { get; private set; }
 
     /// <summary>The time of its newest event in seconds since 1970, if a search has read its index.</summary>
@@ -124,10 +121,11 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
     private static IEnumerable<TrailPart> Existing(TrailPart? place, params PartForm[] forms) =>
         place is null ? [] : forms.Select(form => place with { Form = form }).Where(part => part.Has(part.File));
 
+    // Whether a plain file is shorter than its last mark says.
     private bool IsShortened(TrailPart part)
     {
         // The mark is read first, because its lines were written before it.
-        if (part.Form != PartForm.Plain || Last is not { Mark.Bytes: var marked })
+        if (part.Form != PartForm.Plain || Last is not { Mark.Bytes: var markedLength })
         {
             return false;
         }
@@ -135,7 +133,7 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
         try
         {
             using var lines = part.Open();
-            return lines.Length < marked;
+            return lines.Length < markedLength;
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {

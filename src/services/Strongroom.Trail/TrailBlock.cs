@@ -10,7 +10,7 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
 {
     public const int PlainBytes = 1 << 20;
 
-    // About one block in 2,000 is then read although it has no match.
+    // The filter then has a false positive for about one block in 2,000.
     private const int BitsPerTerm = 16;
     private const int Probes = 8;
     private const byte Format = 1;

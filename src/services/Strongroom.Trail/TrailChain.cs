@@ -3,10 +3,8 @@ using System.Security.Cryptography;
 
 namespace Strongroom.Trail;
 
-/// <summary>
-/// The hash chain that shows whether lines of the log were changed, removed or added. Each line ends with a value. The value is the
-/// SHA-256 of the previous line's value (32 bytes, which are zeros for the very first line) and of the line's own text before the value.
-/// </summary>
+/// <summary>The hash chain that reveals changed, removed or added lines. Each line ends with its value.</summary>
+/// <remarks>That is the SHA-256 of the previous value (at first 32 zero bytes) and the line's own text.</remarks>
 internal sealed class TrailChain
 {
     private const int HashSize = 32;
@@ -43,9 +41,9 @@ internal sealed class TrailChain
     /// <summary>Whether these hexadecimal digits are the value of the newest line.</summary>
     public bool Is(ReadOnlySpan<byte> digits)
     {
-        Span<byte> own = stackalloc byte[2 * HashSize];
-        Convert.TryToHexStringLower(Value, own, out _);
-        return own.SequenceEqual(digits);
+        Span<byte> current = stackalloc byte[2 * HashSize];
+        Convert.TryToHexStringLower(Value, current, out _);
+        return current.SequenceEqual(digits);
     }
 
     /// <summary>Writes the next line, with its value and its line feed.</summary>

@@ -23,11 +23,12 @@ public sealed class TrailClosure(TrailLog log, TrailMarker marker, Func<string, 
         }
 
         // Start at the signed event. An attempt to reopen can follow it, which stays unsigned if the HSM was erased.
-        var fromSigned = TrailSearch.All.ReadNewest(log, 2, CancellationToken.None).SkipWhile(line => !line.EndsWith(chain + "\"}", StringComparison.Ordinal));
+        var newestTwo = TrailSearch.All.ReadNewest(log, 2, CancellationToken.None);
+        var fromSigned = newestTwo.SkipWhile(line => !line.EndsWith(chain + "\"}", StringComparison.Ordinal));
         return fromSigned.Select(BoundaryOf).ToArray() is [Closed] or [Closed, Reopened];
     }
 
-    /// <summary>Takes a signed step to close or reopen the log. While it is closed, run this, not the marker.</summary>
+    /// <summary>Logs and signs the closing or reopening. While the log is closed, run this, not the marker.</summary>
     public async Task RunAsync(bool closes, CancellationToken cancel)
     {
         if (closes && !log.IsClosed)
@@ -36,11 +37,11 @@ public sealed class TrailClosure(TrailLog log, TrailMarker marker, Func<string, 
             log.Close();
         }
 
-        var wanted = closes ? Closed : Reopened;
         var needsEvent = closes ? log.Boundary != Closed : log.Boundary is not (null or Reopened);
         if (needsEvent)
         {
-            log.TryAppendBoundary(wanted, eventOf(wanted));
+            var eventName = closes ? Closed : Reopened;
+            log.TryAppendBoundary(eventName, eventOf(eventName));
         }
 
         await marker.RunAsync(isLast: true, cancel);

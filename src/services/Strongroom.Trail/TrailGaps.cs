@@ -38,7 +38,8 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
             _ => GapCause.Unreachable,
         };
 
-    // Takes the earlier of two hints: a signature is late while the HSMs are sealed, and a day if the clock went back.
+    // Estimates when a part began: the earlier of its day's start and its first signature. Either can be too late,
+    // the signature if the HSMs were sealed, and the day if the clock went back.
     private static DateTimeOffset StartOf(PartCopies part)
     {
         var midnight = new DateTimeOffset(part.Local.Day, TimeOnly.MinValue, TimeSpan.Zero);
@@ -54,24 +55,25 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
         return mayGrow && signed < part.Local.EndOfDay ? part.Local.EndOfDay : signed;
     }
 
-    private LogGap? FindHoleBefore(int at)
+    // Returns the gap of the parts that are missing completely just before this one, or null.
+    private LogGap? FindHoleBefore(int index)
     {
-        var next = _parts[at];
-        if (at == 0 && CauseOfGap(next) == GapCause.Deleted)
+        var part = _parts[index];
+        if (index == 0 && CauseOfGap(part) == GapCause.Deleted)
         {
             return null; // This part's own gap already covers all earlier times.
         }
 
-        if (log.HasHoleBefore(at))
+        if (log.HasHoleBefore(index))
         {
             // Only a part's last signature is verified. So an earlier one must not make the gap look expired.
-            var firstSigned = next.First?.Signature?.Head.Time;
-            DateTimeOffset? since = at == 0 ? null : StartOf(_parts[at - 1]);
-            var until = firstSigned >= expiredBefore ? firstSigned.Value : EndOf(next);
+            var firstSigned = part.First?.Signature?.Head.Time;
+            DateTimeOffset? since = index == 0 ? null : StartOf(_parts[index - 1]);
+            var until = firstSigned >= expiredBefore ? firstSigned.Value : EndOf(part);
             return GapOf(GapCause.Deleted, since, until);
         }
 
-        return at == 0 && next.Read(FindLateStart) is { } oldest ? GapOf(GapCause.Deleted, since: null, oldest) : null;
+        return index == 0 && part.Read(FindLateStart) is { } oldest ? GapOf(GapCause.Deleted, since: null, oldest) : null;
     }
 
     // Returns the oldest event's time if the first line's hash is not zero, which means that earlier parts are lost.
@@ -89,22 +91,23 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
             return null;
         }
 
-        return DateTimeOffset.TryParse(TrailLines.Text(TrailTerms.Collect(lines[^1], [])), CultureInfo.InvariantCulture, out var time) ? time : part.EndOfDay;
+        var eventTime = TrailLines.Text(TrailTerms.Collect(lines[^1], terms: []));
+        return DateTimeOffset.TryParse(eventTime, CultureInfo.InvariantCulture, out var time) ? time : part.EndOfDay;
     }
 
-    private LogGap GapOf(GapCause found, DateTimeOffset? since, DateTimeOffset until, Exception? failure = null)
+    private LogGap GapOf(GapCause observed, DateTimeOffset? since, DateTimeOffset until, Exception? failure = null)
     {
-        var (cause, reason) = found switch
+        var (cause, reason) = observed switch
         {
-            GapCause.Damaged => (found, $"{failure!.Message}. Run `strongroom trail verify`"),
-            GapCause.Unreachable => (found, failure!.Message),
+            GapCause.Damaged => (observed, $"{failure!.Message}. Run `strongroom trail verify`"),
+            GapCause.Unreachable => (observed, failure!.Message),
             GapCause.Deleted when until < expiredBefore => (GapCause.Expired, "they were deleted when their retention had ended"),
             _ when log.Outage is { } outage => (GapCause.Unreachable, $"they are not on this machine, and the backup repository can't be read: {outage}"),
-            GapCause.UsesDeleted => (found, "they were deleted to make room, and no backup repository has their whole file"),
-            _ => (found, "they were deleted before their retention had ended. Run `strongroom trail verify`"),
+            GapCause.UsesDeleted => (observed, "they were deleted to make room, and no backup repository has their whole file"),
+            _ => (observed, "they were deleted before their retention had ended. Run `strongroom trail verify`"),
         };
         var mark = log.Newest?.Mark;
-        var events = found == GapCause.UsesDeleted ? "Uses of keys and refused calls" : "Calls";
+        var events = observed == GapCause.UsesDeleted ? "Uses of keys and refused calls" : "Calls";
         var place = mark is null ? $"in {log.Folder}" : $"on the machine {mark.Machine}";
         return LogGap.Of(mark?.Log ?? "", cause, $"{events} {place}", since, until, reason);
     }

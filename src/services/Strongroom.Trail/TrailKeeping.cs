@@ -3,10 +3,8 @@ using Strongroom.Files;
 
 namespace Strongroom.Trail;
 
-/// <summary>
-/// Compresses and indexes the finished parts of a log. While the log needs too much space, it deletes the uses of keys from its oldest parts, first
-/// from those that the repository has. It deletes management events only because of their age.
-/// </summary>
+/// <summary>Compresses and indexes a log's finished parts. Management events are deleted only by age.</summary>
+/// <remarks>To make room, it deletes key uses from the oldest parts, first those that the repository has.</remarks>
 /// <param name="isExpired">Whether the retention of management events is over for a part that was last marked at this time.</param>
 /// <param name="report">Gets each part from which events were deleted, in its new form.</param>
 public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExpired, Action<TrailPart> report)
@@ -14,7 +12,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
     /// <summary>The days for which calls are kept, unless a setting says otherwise.</summary>
     public const int DefaultDays = 400;
 
-    // These stay as they are. A later form would replace the good copies on other machines.
+    // Damaged files are never rewritten, because their new form would replace the good copies on other machines.
     private readonly HashSet<string> _damaged = [];
 
     /// <summary>Gets a size above the maximum, and confirms that uses may be deleted because of it.</summary>
@@ -29,7 +27,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
     {
         // Another part may begin meanwhile. The part that is the newest now is not changed in any case.
         var finished = TrailPart.In(folder).SkipLast(1);
-        foreach (var part in finished.Where(part => part.Form == PartForm.Plain || (part.Form == PartForm.Compressed && !File.Exists(part.Index))))
+        foreach (var part in finished.Where(NeedsCompression))
         {
             TryRewrite(part, PartForm.Compressed, cancel);
         }
@@ -49,8 +47,10 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
             report(part with { Form = PartForm.Gone });
         }
 
-        Array.ForEach(expired[..Math.Max(0, expired.Length - 1)], part => File.Delete(part.Marks));
+        Array.ForEach([.. expired.SkipLast(1)], part => File.Delete(part.Marks));
     }
+
+    private static bool NeedsCompression(TrailPart part) => part.Form == PartForm.Plain || (part.Form == PartForm.Compressed && !File.Exists(part.Index));
 
     private static void DeleteForms(TrailPart part, PartForm before)
     {
@@ -89,7 +89,11 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
                 }
             }
 
-            blocks.AddRange(lines.Length > 0 ? [WriteBlock(lines, target)] : []);
+            if (lines.Length > 0)
+            {
+                blocks.Add(WriteBlock(lines, target));
+            }
+
             target.Flush();
             DiskSync.File(target.SafeFileHandle, draft);
         }
@@ -128,10 +132,9 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
             return;
         }
 
-        var stored = ListStored().ToHashSet();
+        var inRepository = ListStored().ToHashSet();
         var compressed = Closed().Where(part => part.Form == PartForm.Compressed);
-        var storedFirst = compressed.OrderByDescending(part => stored.Contains(part.Name));
-        foreach (var part in storedFirst)
+        foreach (var part in compressed.OrderByDescending(part => inRepository.Contains(part.Name)))
         {
             if (size <= maxBytes || !IsTooLarge(size))
             {

@@ -52,7 +52,7 @@ public static class TrailLines
             rest.CopyTo(buffer);
             if (pending == buffer.Length)
             {
-                Array.Resize(ref buffer, pending < MaxLength ? 2 * pending : throw new InvalidDataException($"A line has more than {MaxLength} bytes."));
+                Array.Resize(ref buffer, pending < MaxLength ? 2 * pending : throw LineTooLong());
             }
         }
     }
@@ -83,7 +83,7 @@ public static class TrailLines
                 end = previousEnd;
             }
 
-            pending = end < MaxLength ? buffer[..(end + 1)] : throw new InvalidDataException($"A line has more than {MaxLength} bytes.");
+            pending = end < MaxLength ? buffer[..(end + 1)] : throw LineTooLong();
         }
     }
 
@@ -97,8 +97,8 @@ public static class TrailLines
     /// <summary>Returns the part of a line that is hashed: all before its chain member. Empty if it has none.</summary>
     internal static ReadOnlySpan<byte> TextOf(ReadOnlySpan<byte> line)
     {
-        var front = ValueOf(line).IsEmpty ? [] : line[..^(HexLength + 2)];
-        return front.EndsWith(TrailChain.Separator) ? front[..^TrailChain.Separator.Length] : [];
+        var beforeValue = ValueOf(line).IsEmpty ? [] : line[..^(HexLength + 2)];
+        return beforeValue.EndsWith(TrailChain.Separator) ? beforeValue[..^TrailChain.Separator.Length] : [];
     }
 
     /// <summary>Returns the line that continues the chain from a value, with its line feed.</summary>
@@ -106,17 +106,19 @@ public static class TrailLines
 
     internal static string Text(ReadOnlySpan<byte> line) => Encoding.UTF8.GetString(line);
 
-    // The front ends before the caller's own members, which could fake an error. An internal error is not a refusal.
-    private static bool IsRefusal(ReadOnlySpan<byte> front)
+    private static InvalidDataException LineTooLong() => new($"A line has more than {MaxLength} bytes.");
+
+    // Takes only the text before requestParameters, in which a caller could fake an error code.
+    private static bool IsRefusal(ReadOnlySpan<byte> beforeParameters)
     {
         var member = "\"errorCode\":\""u8;
-        var at = front.IndexOf(member);
+        var at = beforeParameters.IndexOf(member);
         if (at < 0)
         {
             return false;
         }
 
-        var rest = front[(at + member.Length)..];
+        var rest = beforeParameters[(at + member.Length)..];
         var errorCode = rest[..Math.Max(0, rest.IndexOf((byte)'"'))];
         return errorCode.IndexOf("Internal"u8) < 0; // After an internal error, the change may be stored.
     }

@@ -153,7 +153,6 @@ public sealed class TrailLog : IDisposable
         }
     }
 
-    /// <summary>Appends an event in the space that was reserved for it.</summary>
     internal void Keep(TrailPlace place, ReadOnlySpan<byte> json)
     {
         lock (_lock)
@@ -189,7 +188,7 @@ public sealed class TrailLog : IDisposable
             path = _file?.Name;
         }
 
-        // With a handle of its own, calls need not wait for the disk.
+        // Sync through a second handle, outside the lock, so that calls need not wait for the disk.
         if (path is not null && File.Exists(path))
         {
             using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
@@ -248,6 +247,7 @@ public sealed class TrailLog : IDisposable
         }
     }
 
+    // Appends the events as chained lines. A failure undoes the file and the chain. Needs the lock.
     private void Write(ReadOnlySpan<byte> json, ReadOnlySpan<int> lengths)
     {
         Span<byte> hashBefore = stackalloc byte[_chain.Value.Length];
@@ -338,11 +338,11 @@ public sealed class TrailLog : IDisposable
         _reservedUntil = file.Position + _promised;
     }
 
-    // Continues at the end of the newest part. If a crash cut off a line, nobody has got an answer to its call.
-    // Returns false if the part has no complete line. Then it contains no events.
-    private bool Continue(string newest)
+    // Reopens the newest part, and drops an incomplete last line, whose call was never answered.
+    // Returns false if the part has no complete line.
+    private bool Continue(string path)
     {
-        var file = OpenAtEnd(newest);
+        var file = OpenAtEnd(path);
         var (line, end) = LastLine(file);
         if (end == 0)
         {

@@ -39,15 +39,15 @@ public sealed record MarkSignature(AuditDigest Previous, string Hsm, AuditHead H
 
     public static MarkSignature Parse(ReadOnlySpan<byte> line)
     {
-        var read = JsonNode.Parse(line) as JsonObject;
-        var hsm = (string?)read?["by"];
+        var json = JsonNode.Parse(line) as JsonObject;
+        var hsm = (string?)json?["by"];
         if (hsm is null || !hsm.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-'))
         {
             throw new JsonException("It is not a signature.");
         }
 
-        var previous = AuditDigest.From(Convert.FromHexString($"{read!["previous"]}"));
-        return new(previous, hsm, AuditHead.FromJson(read["head"]?.ToJsonString() ?? ""));
+        var previous = AuditDigest.From(Convert.FromHexString($"{json!["previous"]}"));
+        return new(previous, hsm, AuditHead.FromJson(json["head"]?.ToJsonString() ?? ""));
     }
 }
 

@@ -17,13 +17,12 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     private TrailPart? _part;
     private TrailMark? _read;
     private TrailMark? _marked;
-    private bool _isSigned;
     private long _markedAt = time.GetTimestamp();
 
     public required Func<(string Machine, string Server)> Writer { get; init; }
 
     /// <summary>Whether no mark waits for its signature.</summary>
-    internal bool HasSignedAll => _isSigned;
+    internal bool HasSignedAll { get; private set; }
 
     /// <summary>Called when somebody has deleted or shortened the newest part.</summary>
     public Action NoteCut { get; init; } = () => { };
@@ -89,12 +88,13 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     {
         var parts = TrailPart.In(log.Folder);
         var newestFirst = parts.Reverse().Select(part => (part, Last: MarkFile.TryReadLast(part)));
-        if (newestFirst.FirstOrDefault(entry => entry.Last is not null) is ({ } marked, { } last))
+        var (marked, last) = newestFirst.FirstOrDefault(entry => entry.Last is not null);
+        if (last is not null)
         {
             _part = marked;
             _read = last.Mark;
             _marked = last.Mark;
-            _isSigned = last.Signature is not null;
+            HasSignedAll = last.Signature is not null;
         }
         else if (parts is [var first, ..])
         {
@@ -104,11 +104,11 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
         return _part is not null;
     }
 
-    private void Begin(TrailPart part, string id)
+    private void Begin(TrailPart part, string logId)
     {
         _part = part;
-        _isSigned = true;
-        _marked = new(id, Machine: "", Server: "", part.Name, Bytes: 0, Calls: 0, Chain: "", Changes: "");
+        HasSignedAll = true;
+        _marked = new(logId, Machine: "", Server: "", part.Name, Bytes: 0, Calls: 0, Chain: "", Changes: "");
         _read = _marked;
     }
 
@@ -125,16 +125,18 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
         }
     }
 
+    // Returns _read, advanced over the lines that the part has gained since the last scan.
     private TrailMark Scan(TrailPart part)
     {
+        if (part.Form is PartForm.Changes or PartForm.Gone)
+        {
+            return _read!;
+        }
+
         var bytes = _read!.Bytes;
         var calls = _read.Calls;
         var changes = _read.Changes;
         var chain = new byte[64];
-        if (part.Form > PartForm.Compressed)
-        {
-            return _read;
-        }
 
         using var content = part.Open(bytes);
         if (part.Form == PartForm.Plain && content.Length < bytes && log.IsWriting(part))
@@ -159,19 +161,19 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
         _part!.Sync();
         MarkFile.Append(_part, mark.Text);
         _marked = mark;
-        _isSigned = false;
+        HasSignedAll = false;
         _markedAt = time.GetTimestamp();
     }
 
     // Returns whether the newest mark is signed now.
     private async Task<bool> SignAsync(CancellationToken cancel)
     {
-        if (!_isSigned && await sign(_marked!, cancel) is { } signature)
+        if (!HasSignedAll && await sign(_marked!, cancel) is { } signature)
         {
             MarkFile.Append(_part!, signature.Text);
-            _isSigned = true;
+            HasSignedAll = true;
         }
 
-        return _isSigned;
+        return HasSignedAll;
     }
 }

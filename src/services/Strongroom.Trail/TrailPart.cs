@@ -49,13 +49,18 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
     }
 
     /// <returns>Null if the file is not a form of a part.</returns>
-    public static TrailPart? Parse(string path) =>
-        Path.GetFileName(path).Split('.', 3) is [var day, var number, var ending]
-        && Endings.Contains("." + ending)
-        && DateOnly.TryParseExact(day, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)
-        && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var part)
-            ? new(Path.GetDirectoryName(path)!, date, part, (PartForm)Array.IndexOf(Endings, "." + ending))
-            : null;
+    public static TrailPart? Parse(string path)
+    {
+        if (Path.GetFileName(path).Split('.', 3) is not [var dayText, var numberText, var ending])
+        {
+            return null;
+        }
+
+        var form = Array.IndexOf(Endings, "." + ending);
+        var isDay = DateOnly.TryParseExact(dayText, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out var day);
+        var isNumber = int.TryParse(numberText, NumberStyles.None, CultureInfo.InvariantCulture, out var number);
+        return form >= 0 && isDay && isNumber ? new(Path.GetDirectoryName(path)!, day, number, (PartForm)form) : null;
+    }
 
     /// <summary>Runs a function on this part. If the part has got another form since it was listed, it runs on that form.</summary>
     public T Use<T>(Func<TrailPart, T> use)
@@ -81,7 +86,7 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
         }
 
         var lines = new GZipStream(OpenStored(File), CompressionMode.Decompress);
-        var skipped = new byte[64 * 1024];
+        var skipped = new byte[64 * 1024]; // A gzip stream can't seek, so read up to the offset.
         while (offset > 0)
         {
             var read = lines.Read(skipped, 0, (int)Math.Min(offset, skipped.Length));

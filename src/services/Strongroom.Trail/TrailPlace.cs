@@ -3,8 +3,6 @@ namespace Strongroom.Trail;
 /// <summary>Space that is reserved in the trail for the event of one call. Dispose it when the call has ended.</summary>
 public sealed class TrailPlace(TrailLog log, long bytes) : IDisposable
 {
-    private long _bytes = bytes;
-
     /// <summary>Appends the call's event, within the <see cref="EventLimits"/>.</summary>
     /// <exception cref="IOException">The disk has failed meanwhile.</exception>
     public void Append(ReadOnlySpan<byte> json)
@@ -19,5 +17,5 @@ public sealed class TrailPlace(TrailLog log, long bytes) : IDisposable
     public void Dispose() => log.GiveUp(this);
 
     /// <summary>Ends the reservation, and returns the bytes that were still reserved. Needs the log's lock.</summary>
-    internal long Take() => Interlocked.Exchange(ref _bytes, 0);
+    internal long Take() => Interlocked.Exchange(ref bytes, 0);
 }

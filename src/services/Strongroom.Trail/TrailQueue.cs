@@ -35,7 +35,7 @@ public sealed class TrailQueue(TrailLog log)
             written = _waiting.Add(json);
             if (_waiting.Lengths.Count > 1)
             {
-                return written;
+                return written; // The batch's first event has already queued the write.
             }
         }
 
@@ -62,7 +62,6 @@ public sealed class TrailQueue(TrailLog log)
         }
         catch (Exception failed)
         {
-            // The calls that wait for the write get the exception.
             written.SetException(failed);
         }
 

@@ -74,25 +74,25 @@ public sealed class TrailSearch(Func<string, bool> matches)
 
     private IEnumerable<PartCopies> PartsOf(TrailSource log) => log.Parts.Where(part => CanHaveCalls(part.Local, Since));
 
-    // Also searches the repository: if a part's uses were deleted during an outage, it still has the earlier ones.
+    // Returns a part's matches. If its uses were deleted during an outage, the repository still has the earlier ones.
     private List<string> NewestIn(PartCopies copies, TrailPart part, int count, CancellationToken cancel)
     {
-        var found = NewestInForm(copies, part, count, cancel);
+        var localMatches = NewestInForm(copies, part, count, cancel);
         var needsUses = !NeedsOnlyChanges && part.Day.DayNumber - 1 <= DateOnly.FromDateTime(Until.UtcDateTime).DayNumber;
         if (part.Form != PartForm.Changes || !needsUses || copies.StoredPrefix is not { } prefix)
         {
-            return found;
+            return localMatches;
         }
 
         try
         {
             using var lines = prefix.Open();
             string[] earlier = [.. Matching(TrailLines.FromEnd(lines), cancel)];
-            return [.. found.Except(earlier).Concat(earlier).Take(count)];
+            return [.. localMatches.Except(earlier).Concat(earlier).Take(count)];
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            return found; // The uses of the whole part are already a gap.
+            return localMatches; // The uses of the whole part are already a gap.
         }
     }
 

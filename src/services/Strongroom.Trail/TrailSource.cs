@@ -5,8 +5,6 @@ namespace Strongroom.Trail;
 /// <summary>One trail as readers see it: its local folder together with its files in the repository. It serves one answer. Not thread-safe.</summary>
 public sealed class TrailSource(string folder, ITrailArchive? archive = null)
 {
-    private PartCopies[]? _parts;
-
     /// <summary>A call waits up to this long for its signature.</summary>
     public static TimeSpan MaxSigningDelay { get; } = TimeSpan.FromSeconds(15);
 
@@ -27,7 +25,7 @@ public sealed class TrailSource(string folder, ITrailArchive? archive = null)
     public AuditDigest[] EarlierEnds => [.. EarlierBranches.Select(branch => branch.Newest).OfType<SignedMark>().Select(end => end.Signature!.Head.Chain)];
 
     /// <summary>Oldest first.</summary>
-    internal PartCopies[] Parts => _parts ??= ListParts();
+    internal PartCopies[] Parts => field ??= ListParts();
 
     /// <summary>Returns the gaps before the log's end that concern a period. Call it after a search, so that it includes the files that were unreadable.</summary>
     /// <param name="expiredBefore">The retention of earlier calls has ended.</param>
@@ -35,25 +33,25 @@ public sealed class TrailSource(string folder, ITrailArchive? archive = null)
         new TrailGaps(this, expiredBefore).Find(since).Where(gap => gap.Overlaps(since, until));
 
     /// <summary>Whether parts are missing, with all their files, just before one of the <see cref="Parts"/>.</summary>
-    internal bool HasHoleBefore(int at)
+    internal bool HasHoleBefore(int index)
     {
-        var next = Parts[at];
-        if (at == 0)
+        var part = Parts[index];
+        if (index == 0)
         {
-            return next.First?.Signature?.Head.Sequence > 1;
+            return part.First?.Signature?.Head.Sequence > 1;
         }
 
-        var before = Parts[at - 1];
-        var days = next.Local.Day.DayNumber - before.Local.Day.DayNumber;
-        var skipsNumbers = next.Local.Number != (days == 0 ? before.Local.Number + 1 : 1);
-        var followsDirectly = !skipsNumbers && (days == 0 || (days == 1 && !MayEndEarly(before)));
+        var previous = Parts[index - 1];
+        var days = part.Local.Day.DayNumber - previous.Local.Day.DayNumber;
+        var skipsNumbers = part.Local.Number != (days == 0 ? previous.Local.Number + 1 : 1);
+        var followsDirectly = !skipsNumbers && (days == 0 || (days == 1 && !MayEndEarly(previous)));
         if (followsDirectly)
         {
             return false;
         }
 
         // The parts' names don't prove a hole, so the signatures' sequence numbers decide.
-        if (before.Last?.Signature is not { } end || next.First?.Signature is not { } start)
+        if (previous.Last?.Signature is not { } end || part.First?.Signature is not { } start)
         {
             return skipsNumbers;
         }

@@ -1,9 +1,7 @@
 namespace Strongroom.Trail;
 
-/// <summary>
-/// The words by which events are found: the beginning of each piece of a caller, key, operation or request id, without regard to case. They are hashes, so
-/// a search must still check each event that has them.
-/// </summary>
+/// <summary>Search terms: the start of each piece of a caller, key, operation or request id, ignoring case.</summary>
+/// <remarks>They are hashes, so a search must still check each event that has them.</remarks>
 public static class TrailTerms
 {
     /// <summary>The term of a refused call.</summary>
@@ -50,6 +48,7 @@ public static class TrailTerms
         return time;
     }
 
+    // Whether the text ends with the name of an indexed member. Its last letter selects the names to compare.
     private static bool IsIndexed(ReadOnlySpan<byte> name) =>
         name.Length > 0
         && (char)name[^1] switch

@@ -24,7 +24,7 @@ public sealed record TrailTrust(X509Certificate2Collection Certificates)
     /// <summary>Whether this part begins at or before the period's start, so that no earlier part is needed.</summary>
     internal bool BeginsBy(TrailPart part) => part.Day < FirstDay || (part.Day == FirstDay && part.Number == 1);
 
-    // A log outlives the certificates of its signers, so dates don't count.
+    /// <summary>Whether a signer is known or chains to a root. Dates are ignored: logs outlive certificates.</summary>
     public bool Accepts(X509Certificate2 signer)
     {
         using var chain = new X509Chain

@@ -24,7 +24,7 @@ public sealed class TrailVerifier
 
     public static TrailVerdict Run(string folder, TrailTrust trust) => Run(new TrailSource(folder), trust);
 
-    /// <summary>Verifies the fullest form of each part. While the repository is away, it begins after the last part that the local folder lacks.</summary>
+    /// <summary>Verifies each part. If the repository is unreachable, it begins after the last missing part.</summary>
     public static TrailVerdict Run(TrailSource log, TrailTrust trust)
     {
         var folder = log.Folder;
@@ -32,9 +32,9 @@ public sealed class TrailVerifier
         var start = FindStart(log, trust);
         var parts = log.Parts[(start ?? 0)..];
         verifier._verdict = new() { HasStart = start is null };
-        var first = Array.FindIndex(parts, part => part.Local.Day >= trust.FirstDay);
+        var firstInPeriod = Array.FindIndex(parts, part => part.Local.Day >= trust.FirstDay);
         string? fault = null;
-        var at = first < 0 ? Math.Max(0, parts.Length - 1) : first;
+        var at = firstInPeriod < 0 ? Math.Max(0, parts.Length - 1) : firstInPeriod;
         try
         {
             while (at > 0 && !trust.BeginsBy(parts[at].Local) && !verifier.TryContinue(parts[at - 1].Marked, parts[at].Marked))
@@ -75,7 +75,7 @@ public sealed class TrailVerifier
         {
             var marks = MarkFile.Read(marked);
             using var content = part.Open();
-            new TrailVerifier(part.Folder, new([])).ReadLines(part, content, marks, isFirst: false);
+            new TrailVerifier(part.Folder, new TrailTrust([])).ReadLines(part, content, marks, isFirst: false);
             return true;
         }
         catch (InvalidDataException)
@@ -90,13 +90,8 @@ public sealed class TrailVerifier
     {
         for (var at = log.Parts.Length - 1; at >= 0; at--)
         {
-            var part = log.Parts[at];
-            if (log.Outage is not null && (log.HasHoleBefore(at) || (at > 0 && IsGoneEarly(log.Parts[at - 1]))))
-            {
-                return at;
-            }
-
-            if (part.Local.Day <= DateOnly.FromDateTime(trust.ExpiredBefore.UtcDateTime) && log.HasHoleBefore(at) && IsExpired(part))
+            var followsOutageHole = log.Outage is not null && FollowsMissingPart(at);
+            if (followsOutageHole || FollowsExpiredHole(at, log.Parts[at]))
             {
                 return at;
             }
@@ -104,6 +99,9 @@ public sealed class TrailVerifier
 
         return null;
 
+        bool FollowsMissingPart(int at) => log.HasHoleBefore(at) || (at > 0 && IsGoneEarly(log.Parts[at - 1]));
+        bool FollowsExpiredHole(int at, PartCopies part) =>
+            part.Local.Day <= DateOnly.FromDateTime(trust.ExpiredBefore.UtcDateTime) && log.HasHoleBefore(at) && IsExpired(part);
         bool IsExpired(PartCopies copies) => copies.LastSigned?.Signature!.Head.Time < trust.ExpiredBefore;
 
         bool IsGoneEarly(PartCopies copies) => ChooseForm(copies).Form == PartForm.Gone && !IsExpired(copies);
@@ -122,14 +120,14 @@ public sealed class TrailVerifier
     {
         using var file = part.Form is PartForm.Compressed or PartForm.Changes ? part.OpenStored(part.File) : null;
         var blocks = file is null ? null : TrailBlock.ReadIndex(part, file.Length);
-        var linesOfBlocks = blocks?.SelectMany(block => TrailLines.Of(Checked(block, block.Read(file!))));
+        var linesOfBlocks = blocks?.SelectMany(block => TrailLines.Of(RequireIndexed(block, block.Read(file!))));
         foreach (var line in linesOfBlocks ?? TrailLines.Of(content))
         {
             yield return line;
         }
 
         // A wrong entry would hide events from searches.
-        MemoryStream Checked(TrailBlock block, MemoryStream lines)
+        MemoryStream RequireIndexed(TrailBlock block, MemoryStream lines)
         {
             var expected = TrailBlock.Of(block.Offset, block.Length, lines);
             var isWhole = lines.Length > 0 && lines.GetBuffer()[lines.Length - 1] == '\n';
@@ -155,31 +153,31 @@ public sealed class TrailVerifier
 
     private void Verify(PartCopies copies, bool isFirst, bool isLast)
     {
-        var listed = copies.Marked;
+        var withMarks = copies.Marked;
 
         // The marks are read first, because their lines were written before them.
-        var marks = MarkFile.Read(listed);
+        var marks = MarkFile.Read(withMarks);
         var hasUnsignedCalls = _calls > _signedCalls;
-        _marks.Take(listed, marks);
-        var signed = marks.FindLast(mark => mark.Signature is not null)?.Signature!.Head;
+        _marks.Take(withMarks, marks);
+        var lastSigned = marks.FindLast(mark => mark.Signature is not null)?.Signature!.Head;
         if (marks is [_, ..] && hasUnsignedCalls)
         {
-            throw new InvalidDataException($"{listed.Marks}: the part before it has calls without a mark");
+            throw new InvalidDataException($"{withMarks.Marks}: the part before it has calls without a mark");
         }
 
         var (part, content) = ChooseForm(copies).Use(form => (form, form.Open()));
         var lacksLines = part.Form is PartForm.Changes or PartForm.Gone;
         using (content)
         {
-            var isExpired = signed?.Time < _trust.ExpiredBefore;
+            var isExpired = lastSigned?.Time < _trust.ExpiredBefore;
             var lacksEarlierParts = isFirst && !_trust.BeginsBy(part) && marks is [{ Signature.Head.Sequence: > 1 }, ..];
-            if (!isExpired && (part.Form == PartForm.Gone || lacksEarlierParts) && _trust.Since < signed?.Time)
+            if (!isExpired && (part.Form == PartForm.Gone || lacksEarlierParts) && _trust.Since < lastSigned?.Time)
             {
                 var deleted = part.Form == PartForm.Gone ? "the calls of" : "the parts before";
                 throw new InvalidDataException($"{deleted} {Path.Combine(part.Folder, part.Name)} were deleted before their retention had ended");
             }
 
-            if (lacksLines && ((isLast && !isExpired) || signed is null))
+            if (lacksLines && ((isLast && !isExpired) || lastSigned is null))
             {
                 throw new InvalidDataException($"{part.File}: its signature or the part after it is missing");
             }
@@ -197,7 +195,7 @@ public sealed class TrailVerifier
         // Without all lines, the chain continues from the last mark.
         if (lacksLines)
         {
-            _verdict = part.Form == PartForm.Changes ? _verdict with { UsesDeletedUntil = signed!.Time } : _verdict;
+            _verdict = part.Form == PartForm.Changes ? _verdict with { UsesDeletedUntil = lastSigned!.Time } : _verdict;
             _chain.Continue(Encoding.ASCII.GetBytes(marks[^1].Mark.Chain));
             _isChained = true;
         }
@@ -223,6 +221,7 @@ public sealed class TrailVerifier
                     throw Broken("the file does not continue the one before");
                 }
 
+                // A log's very first line continues from zeros.
                 var lacksStart = isFirst && hasAllLines && value.ContainsAnyExcept((byte)'0');
                 _verdict = lacksStart ? _verdict with { HasStart = false } : _verdict;
                 _chain.Continue(value);

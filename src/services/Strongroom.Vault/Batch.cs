@@ -53,6 +53,7 @@ internal static class Batch
         return new VaultAnswer(StatusOf(request, failed, batch.Count), new JsonObject { ["batch_results"] = results });
     }
 
+    // A client can choose the status of a partial failure. If all items fail, it is always 400.
     private static int StatusOf(JsonObject request, int failed, int total)
     {
         if (failed == 0)
@@ -64,5 +65,5 @@ internal static class Batch
         return wanted is >= 200 and < 600 ? wanted.Value : StatusCodes.Status400BadRequest;
     }
 
-    private static VaultRefusal? Refusal(Exception wrong) => wrong as VaultRefusal ?? (wrong is AwsException refusal ? VaultRefusal.Of(refusal) : null);
+    private static VaultRefusal? Refusal(Exception error) => error is AwsException refusal ? VaultRefusal.Of(refusal) : error as VaultRefusal;
 }

@@ -5,19 +5,14 @@ using Strongroom.Aws;
 
 namespace Strongroom.Vault;
 
-/// <summary>
-/// The encryption context for the KMS, which is computed from the request's context and associated data. Different requests always give
-/// different encryption contexts.
-/// </summary>
+/// <summary>Maps a request's context and associated data to a KMS encryption context, without collisions.</summary>
 /// <param name="Current">the encryption context; null if the request has neither</param>
-/// <param name="Earlier">the encryption context that an earlier release used for the same request; null if it is the same, or if that
-/// release could have used it for another request too</param>
+/// <param name="Earlier">an earlier release's context for this request; null if equal or ambiguous</param>
 internal sealed record ContextBinding(JsonObject? Current, JsonObject? Earlier)
 {
     private const string Context = "context";
     private const string AssociatedData = "associated_data";
 
-    /// <summary>Computes a request's encryption context, and the one that an earlier release used for it.</summary>
     public static ContextBinding Of(JsonObject item)
     {
         var current = new JsonObject();
@@ -68,7 +63,8 @@ internal sealed record ContextBinding(JsonObject? Current, JsonObject? Earlier)
             var options = new JsonDocumentOptions { AllowDuplicateProperties = false };
             var entries = Utf8.IsValid(context) ? JsonNode.Parse(context, documentOptions: options) as JsonObject : null;
             var hasOnlyTexts = entries is { Count: > 0 } && entries.All(entry => entry.Value?.GetValueKind() == JsonValueKind.String);
-            return hasOnlyTexts ? new(entries!.ToDictionary(entry => entry.Key, entry => entry.Value!.GetValue<string>()), StringComparer.Ordinal) : null;
+            var texts = hasOnlyTexts ? entries!.ToDictionary(entry => entry.Key, entry => entry.Value!.GetValue<string>()) : null;
+            return texts is null ? null : new SortedDictionary<string, string>(texts, StringComparer.Ordinal);
         }
         catch (Exception other) when (other is JsonException or InvalidOperationException) // InvalidOperationException means half a surrogate pair
         {

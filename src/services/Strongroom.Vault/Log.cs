@@ -2,9 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Strongroom.Vault;
 
-/// <summary>
-/// Log messages of the interface for Vault clients; event ids 1400 to 1499. The KMS's trail contains which user has used which key.
-/// </summary>
+/// <summary>Event ids 1400 to 1499. Uses of keys are not logged here, but in the KMS's trail.</summary>
 internal static partial class Log
 {
     [LoggerMessage(1400, LogLevel.Error, "{Path} failed")]

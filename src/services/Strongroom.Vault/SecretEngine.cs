@@ -5,10 +5,8 @@ using Strongroom.Aws.Records;
 
 namespace Strongroom.Vault;
 
-/// <summary>
-/// Vault's KV engine, version 2, with the functions that programs need to read their data keys. A secret is a data key that is encrypted
-/// with a KMS key. So if that key is disabled, nobody can read the secret.
-/// </summary>
+/// <summary>The part of Vault's KV engine, version 2, that programs need to read their data keys.</summary>
+/// <remarks>A secret is a data key encrypted with a KMS key, so disabling that key makes it unreadable.</remarks>
 /// <param name="ask">calls the KMS as the client's user</param>
 internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, Func<string, JsonObject, Task<JsonObject>> ask)
 {
@@ -31,9 +29,7 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
             var ciphertext = (await ask("GenerateDataKeyWithoutPlaintext", input))["CiphertextBlob"]!.GetValue<string>();
 
             // If a request to any server has generated the secret meanwhile, that one is used.
-            var unread = secret;
-            var changed = records.Change(all => Find(all, unread.Path) == unread ? all.With(VaultSecret.Kind, unread with { Ciphertext = ciphertext }) : all);
-            secret = Find(changed, unread.Path);
+            secret = ReplaceIfUnchanged(secret, secret with { Ciphertext = ciphertext });
         }
 
         var opened = await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = secret.ToEncryptionContext() });
@@ -59,29 +55,35 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
     // An unread secret can be replaced, so the read must be stored before the client gets the data key.
     private void NoteFirstRead(VaultSecret unread)
     {
-        var read = unread with { IsUnread = false };
-        var changed = records.Change(all => Find(all, unread.Path) == unread ? all.With(VaultSecret.Kind, read) : all);
-        if (Find(changed, unread.Path).Ciphertext != unread.Ciphertext)
+        var stored = ReplaceIfUnchanged(unread, unread with { IsUnread = false });
+        if (stored.Ciphertext != unread.Ciphertext)
         {
             throw new VaultRefusal(StatusCodes.Status409Conflict, $"{unread.Path} was just replaced. Read it again");
         }
+    }
+
+    // Returns the secret that is stored afterwards, which can be that of another request.
+    private VaultSecret ReplaceIfUnchanged(VaultSecret old, VaultSecret replacement)
+    {
+        var changed = records.Change(all => Find(all, old.Path) == old ? all.With(VaultSecret.Kind, replacement) : all);
+        return Find(changed, old.Path);
     }
 
     private VaultSecret Find(RecordSet all, string path)
     {
         // A token that is older than the move of its machine's secret still reads it at the first path.
         var fromPath = all.All(VaultSecret.Kind).Where(secret => secret.FirstPath == path);
-        var moved = fromPath.FirstOrDefault(own => own.Machine == token.Machine && token.Created < own.Separated);
+        var moved = fromPath.FirstOrDefault(secret => secret.Machine == token.Machine && token.Created < secret.Separated);
         return moved ?? ChooseAt(all, path);
     }
 
-    // A wrong data key would destroy a database. So among several, each server gives a token only its own machine's.
+    // If a path has different secrets, returns that of the token's machine. A wrong one would destroy a database.
     private VaultSecret ChooseAt(RecordSet all, string path) =>
         VaultSecret.At(all, path) switch
         {
             [] => throw VaultRefusal.NotFound,
-            var found when !VaultSecret.AreDifferent(found) => found[0],
-            var found => Array.Find(found, secret => secret.Machine == token.Machine)
+            var secrets when !VaultSecret.AreDifferent(secrets) => secrets[0],
+            var secrets => Array.Find(secrets, secret => secret.Machine == token.Machine)
                 ?? throw new VaultRefusal(
                     StatusCodes.Status409Conflict,
                     $"several machines had different secrets at {path}. See: strongroom vault secret list"

@@ -19,10 +19,11 @@ internal sealed class SignatureFormat(SigningKeyType type, JsonObject request)
         var other => throw Parameters.Invalid($"marshaling_algorithm {other} is not supported: use asn1 or jws"),
     };
 
+    private bool IsJwsEcdsa => _isJws && _numberSize > 0;
+
     public string Write(byte[] signature)
     {
-        var isEcdsa = _numberSize > 0;
-        var bytes = _isJws && isEcdsa ? FromDer(signature) : signature;
+        var bytes = IsJwsEcdsa ? FromDer(signature) : signature;
         return Prefix + (_isJws ? Base64Url.EncodeToString(bytes) : Convert.ToBase64String(bytes));
     }
 
@@ -39,7 +40,7 @@ internal sealed class SignatureFormat(SigningKeyType type, JsonObject request)
         try
         {
             var bytes = _isJws ? Base64Url.DecodeFromChars(text.AsSpan(Prefix.Length)) : TypedBase64.Decode(text[Prefix.Length..]);
-            if (!_isJws || _numberSize == 0)
+            if (!IsJwsEcdsa)
             {
                 return bytes;
             }

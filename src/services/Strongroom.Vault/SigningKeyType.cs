@@ -50,6 +50,7 @@ internal sealed record SigningKeyType(string Name, string Spec, int CurveBits = 
             ["public_key"] = Encode(publicKey),
         };
 
+    /// <summary>Converts a SubjectPublicKeyInfo to Vault's text: the raw key for Ed25519, and otherwise PEM.</summary>
     public string Encode(byte[] publicKey) =>
         IsEd25519 ? Convert.ToBase64String(publicKey.AsSpan(^32)) : PemEncoding.WriteString("PUBLIC KEY", publicKey) + "\n";
 }

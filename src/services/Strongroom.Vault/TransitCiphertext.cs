@@ -39,11 +39,9 @@ internal sealed record TransitCiphertext(int Version, byte[] OfKms, SealedValue?
         return new TransitCiphertext(version, value?.Key ?? bytes, value);
     }
 
-    /// <summary>Returns the members of an answer that contains this ciphertext.</summary>
-    public JsonObject ToAnswer() =>
-        new()
-        {
-            ["ciphertext"] = string.Concat($"{Prefix}{Version}:", Convert.ToBase64String(Value is null ? OfKms : (Value with { Key = OfKms }).Write())),
-            ["key_version"] = Version,
-        };
+    public JsonObject ToAnswer()
+    {
+        var bytes = Value is null ? OfKms : (Value with { Key = OfKms }).Write();
+        return new() { ["ciphertext"] = $"{Prefix}{Version}:{Convert.ToBase64String(bytes)}", ["key_version"] = Version };
+    }
 }

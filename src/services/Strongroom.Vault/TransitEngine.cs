@@ -3,10 +3,8 @@ using Strongroom.Aws;
 
 namespace Strongroom.Vault;
 
-/// <summary>
-/// Vault's transit engine with KMS keys. The name of a key is its alias, with or without alias/, its id or its ARN. The context becomes the
-/// encryption context.
-/// </summary>
+/// <summary>Vault's transit engine with KMS keys. Vault's context becomes the encryption context.</summary>
+/// <remarks>A key's name is its alias, with or without alias/, its id or its ARN.</remarks>
 internal sealed class TransitEngine(TransitKeys keys)
 {
     public const string KeyType = "aes256-gcm96";
@@ -177,8 +175,8 @@ internal sealed class TransitEngine(TransitKeys keys)
     // The KMS always encrypts with the latest version. A request for a version is checked afterwards, because a rotation can happen at any time.
     private JsonObject ToCiphertextAnswer(JsonObject kmsAnswer, SealedValue? value, JsonObject request)
     {
-        var ofKms = kmsAnswer.Blob("CiphertextBlob")!;
-        var version = keys.VersionOf(ofKms) ?? 1;
+        var kmsCiphertext = kmsAnswer.Blob("CiphertextBlob")!;
+        var version = keys.VersionOf(kmsCiphertext) ?? 1;
         var wanted = request.Number(TransitRequest.KeyVersion) ?? 0; // 0 is the latest.
         if (wanted > version)
         {
@@ -190,7 +188,7 @@ internal sealed class TransitEngine(TransitKeys keys)
             throw Parameters.Invalid("requested version for encryption is less than the minimum encryption key version");
         }
 
-        return new TransitCiphertext(version, ofKms, value).ToAnswer();
+        return new TransitCiphertext(version, kmsCiphertext, value).ToAnswer();
     }
 
     // Version 1 is not checked, because earlier releases labelled every ciphertext with it.

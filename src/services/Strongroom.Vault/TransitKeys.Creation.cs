@@ -31,10 +31,12 @@ internal sealed partial class TransitKeys
         // As in Vault, an existing key with other settings causes only a warning.
         var key = await DescribeAsync(name);
         var difference = FindDifference(key, type, isDerived, days);
-        var warning = difference is null ? null : $"key {name.Text} already existed, and {difference}";
-        return difference is null && type is null
-            ? new VaultAnswer(StatusCodes.Status204NoContent, Data: null)
-            : new VaultAnswer(StatusCodes.Status200OK, key) { Warning = warning };
+        if (difference is not null)
+        {
+            return new VaultAnswer(StatusCodes.Status200OK, key) { Warning = $"key {name.Text} already existed, and {difference}" };
+        }
+
+        return type is null ? new(StatusCodes.Status204NoContent, Data: null) : new(StatusCodes.Status200OK, key);
     }
 
     /// <summary>Creates a key at its first encryption. False if the user may not, or the name is invalid.</summary>
@@ -118,8 +120,7 @@ internal sealed partial class TransitKeys
         }
     }
 
-    // With this policy, the KMS refuses every use without a context, on every server and also for clients of its own API. Associated data
-    // is not a context.
+    // Makes every KMS server refuse uses without a context, also through its own API. Associated data does not count.
     private string PolicyOfDerived() =>
         $$"""
             {

@@ -24,14 +24,14 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
         {
             return await TryNamesAsync(key, name =>
             {
-                var named = input.DeepClone().AsObject();
+                var inputWithKey = input.DeepClone().AsObject();
                 string[] keyMembers = operation == "ReEncrypt" ? ["SourceKeyId", "DestinationKeyId"] : ["KeyId"];
                 foreach (var member in keyMembers)
                 {
-                    named[member] = name;
+                    inputWithKey[member] = name;
                 }
 
-                return ask(operation, named);
+                return ask(operation, inputWithKey);
             });
         }
         catch (AwsException refusal) when (refusal.Code == "AccessDeniedException" && !ContextBinding.HasContext(request))
@@ -141,20 +141,20 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     {
         TransitRequest.Configure.Check(request);
         var days = RotationPeriod.DaysOf(request);
-        var key = (await FindAsync(name))["KeyId"]!.GetValue<string>();
+        var keyId = (await FindAsync(name))["KeyId"]!.GetValue<string>();
         if (request.Number("min_decryption_version") > 1)
         {
             throw Parameters.Invalid("min_decryption_version is not supported here: all versions of a key can decrypt");
         }
 
-        if (request.Number("min_encryption_version") > Math.Max(1, versions.DatesOf(region, key).Count))
+        if (request.Number("min_encryption_version") > Math.Max(1, versions.DatesOf(region, keyId).Count))
         {
             throw Parameters.Invalid("min_encryption_version is higher than the latest key version");
         }
 
-        if (days is { } period && period != (versions.RotationDaysOf(region, key) ?? 0))
+        if (days is { } period && period != (versions.RotationDaysOf(region, keyId) ?? 0))
         {
-            await SetRotationAsync(key, period);
+            await SetRotationAsync(keyId, period);
         }
 
         return new VaultAnswer(StatusCodes.Status200OK, await DescribeAsync(name));
@@ -202,7 +202,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
         && description.StartsWith("transit/", StringComparison.Ordinal)
         && description.EndsWith(Derived, StringComparison.Ordinal);
 
-    // Tries each id or alias that the name can mean. Only the last one may fail with NotFound.
+    // Tries each id or alias that the name can mean, until the KMS finds one.
     private static async Task<JsonObject> TryNamesAsync(TransitKeyName key, Func<string, Task<JsonObject>> ask)
     {
         foreach (var name in key.Candidates[..^1])

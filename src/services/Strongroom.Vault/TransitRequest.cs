@@ -1,9 +1,7 @@
 namespace Strongroom.Vault;
 
-/// <summary>
-/// The parameters of one kind of request to Vault's transit engine. If a parameter would change how a key is used or stored, and is not
-/// supported here, the request is refused. Otherwise the client would believe that it took effect.
-/// </summary>
+/// <summary>The parameters of one kind of request to Vault's transit engine.</summary>
+/// <remarks>Unsupported ones that affect a key's use or storage are refused, so no client relies on them.</remarks>
 /// <param name="Used">parameters that have an effect</param>
 /// <param name="Refused">other parameters that Vault knows; they are refused</param>
 internal sealed record TransitRequest(string[] Used, string[] Refused)

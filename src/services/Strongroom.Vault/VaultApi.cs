@@ -10,7 +10,7 @@ using Strongroom.Aws.Serving;
 
 namespace Strongroom.Vault;
 
-/// <summary>Answers Vault's clients: a token stands for a user, and each request becomes one of that user's to the KMS, which decides.</summary>
+/// <summary>Answers Vault's clients. Each request calls the KMS as the token's user, and the KMS authorises it.</summary>
 internal sealed class VaultApi(DeploymentRecords records, string region, UserCalls kms, IKeyVersions versions, CachedCheck<Trouble?> health, ILogger log)
 {
     // Ceph sends this header twice, and a proxy may combine both in one line. A token contains no comma.
@@ -18,8 +18,7 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
     private const string Bearer = "Bearer ";
     private const string NoDeletion = "unsupported operation: DELETE. To delete a key, run aws kms schedule-key-deletion";
 
-    // If a client sends one of these headers, it relies on its effect, for example that the answer is wrapped in a token for one use, or
-    // that namespaces have separate keys. So these requests are refused.
+    // Refused, because the client would rely on their effect, such as a one-use answer or separate keys.
     private static readonly string[] Unsupported = ["X-Vault-Wrap-TTL", "X-Vault-Namespace", "X-Vault-MFA"];
 
     public required Action<VaultToken, string> NoteUse { get; init; }
@@ -63,7 +62,8 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
     private async Task<VaultAnswer> AskAsync(HttpContext http, VaultBody body, ServedCall call)
     {
         // A slash at the end has no meaning. In the name of a key, a slash may be written as %2F.
-        var route = (http.Request.Path.Value ?? "").Trim('/').Split('/').Select(part => part.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase)).ToArray();
+        var segments = (http.Request.Path.Value ?? "").Trim('/').Split('/');
+        var route = Array.ConvertAll(segments, part => part.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase));
         var isReading = HttpMethods.IsGet(http.Request.Method) || HttpMethods.IsHead(http.Request.Method) || http.Request.Method == "LIST";
         if (!isReading && !HttpMethods.IsPost(http.Request.Method) && !HttpMethods.IsPut(http.Request.Method))
         {
@@ -138,12 +138,10 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
             ["policies"] = new JsonArray("default"),
         };
 
-    // A Vault that can't use its keys is sealed. Its clients and load balancers know what to do then.
-    private static VaultAnswer DescribeHealth(IQueryCollection wanted, bool isSealed)
+    // Answers sys/health. Unusable keys are reported as "sealed", which Vault's clients and load balancers understand.
+    private static VaultAnswer DescribeHealth(IQueryCollection query, bool isSealed)
     {
-        var status = isSealed
-            ? StatusOf(wanted["sealedcode"], StatusCodes.Status503ServiceUnavailable)
-            : StatusOf(wanted["activecode"], StatusCodes.Status200OK);
+        var status = isSealed ? StatusOf(query["sealedcode"], StatusCodes.Status503ServiceUnavailable) : StatusOf(query["activecode"], StatusCodes.Status200OK);
         var state = new JsonObject
         {
             ["initialized"] = true,
@@ -156,6 +154,7 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         return new VaultAnswer(status, status == StatusCodes.Status204NoContent ? null : state);
     }
 
+    // Parses the status code that the client has asked for, if any.
     private static int StatusOf(string? wanted, int defaultStatus)
     {
         if (wanted is null)
@@ -242,10 +241,7 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         http.Response.StatusCode = status;
         if (answer is not null)
         {
-            var content = JsonText.Bytes(answer);
-            http.Response.ContentType = "application/json";
-            http.Response.ContentLength = content.Length;
-            await http.Response.Body.WriteAsync(content, http.RequestAborted);
+            await http.Response.WriteBodyAsync("application/json", JsonText.Bytes(answer), http.RequestAborted);
         }
     }
 }

@@ -6,10 +6,9 @@ using Strongroom.Aws.Serving;
 
 namespace Strongroom.Vault;
 
-/// <summary>
-/// The body of one request of an authenticated client. Vault accepts much larger bodies than AWS's APIs. A large request needs about ten
-/// times its size in memory, so the process handles one at a time. Dispose this object after the answer is sent.
-/// </summary>
+/// <summary>The body of an authenticated request. Dispose it after the answer is sent.</summary>
+/// <remarks>Bodies can be far larger than in AWS's APIs. A large one needs ten times its size in memory,
+/// so the process handles one at a time.</remarks>
 internal sealed class VaultBody(HttpContext http) : IDisposable
 {
     /// <summary>Maximum size of one value to encrypt, in bytes.</summary>
@@ -72,8 +71,8 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
             }
         }
 
-        return JsonNode.Parse(body, documentOptions: new JsonDocumentOptions { MaxDepth = Depth, AllowDuplicateProperties = false }) as JsonObject
-            ?? throw new JsonException();
+        var options = new JsonDocumentOptions { MaxDepth = Depth, AllowDuplicateProperties = false };
+        return JsonNode.Parse(body, documentOptions: options) as JsonObject ?? throw new JsonException();
     }
 
     // Also reads bodies in chunks, whose length is unknown. They need the lock only when they become large.

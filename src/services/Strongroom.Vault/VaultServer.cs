@@ -71,8 +71,8 @@ public sealed class VaultServer(
 
     private async Task<bool> ServeAsync((IPEndPoint Listens, string Region) settings, CancellationToken stop)
     {
-        var endpoint = records.Folder;
-        var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), _log);
+        var folder = records.Folder;
+        var certificate = new ServedCertificate(Path.Combine(folder, "server.crt"), Path.Combine(folder, "server.key"), _log);
         var health = WatchedServer.Check(async cancel => FindOutage() ?? await FindTroubleAsync(cancel), time);
         Users = new UserCalls(new IdentityStore(records), kms, time);
         var api = new VaultApi(records, settings.Region, Users, Versions, health, _log) { NoteUse = NoteUse };

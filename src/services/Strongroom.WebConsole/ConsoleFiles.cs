@@ -94,8 +94,7 @@ public sealed class ConsoleFiles(Layout layout)
 
     internal Task MarkServedAsync(ConsoleSettings settings, CancellationToken cancel) => File.WriteAllTextAsync(ServedFile, MarkOf(settings), cancel);
 
-    // This is the console's state, like a pid file. The console has no socket on which a command could ask: it is only a client of the servers' socket.
-    // Its port is not suitable either, because everyone can reach it, and the mark is a hash of settings that can contain a secret.
+    // A file, because the console has no socket for commands, and its public port must not reveal a hash of secrets.
     private string ServedFile => Path.Combine(Folder, "served");
 
     /// <summary>Whether the console has started with these settings. It may have ended since then.</summary>

@@ -11,10 +11,8 @@ using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole;
 
-/// <summary>
-/// The web console. It decides no rights: it passes each call to the APIs' server with the name of the person who is logged in, and the HSMs check
-/// cluster logins themselves. Sessions are only in its memory.
-/// </summary>
+/// <summary>The web console. Its sessions are only in memory, and it decides no rights.</summary>
+/// <remarks>It passes each call to the APIs' server in the person's name. The HSMs check cluster logins.</remarks>
 public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimeProvider time)
 {
     private const int RoundsPerReport = 4;
@@ -37,20 +35,19 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
             return false;
         }
 
-        var mark = ConsoleFiles.MarkOf(settings);
+        var settingsHash = ConsoleFiles.MarkOf(settings);
         var lent = new LentFiles(layout);
         var certificate = settings.UsesTls
             ? new ServedCertificate(lent.Find(settings.Certificate ?? _endpoint.Certificate), lent.Find(settings.Key ?? _endpoint.Key), _log)
             : null;
         var tls = certificate is null ? null : new TlsServer(() => certificate.Current);
-        var identities = _endpoint.Identities;
-        var site = new Site(layout, settings, identities, endpoint.Region, time, _log);
+        var site = new Site(layout, settings, _endpoint.Identities, endpoint.Region, time, _log);
         try
         {
             await using var server = LazyWebServer.Start(IPEndPoint.Parse(settings.Listen), tls, new Gate(site).AnswerAsync, loggers, load: _load);
             await _files.MarkServedAsync(settings, stop);
             _log.ConsoleServes(settings.PublicAddress);
-            for (var round = 0L; !HasChanged(mark); round++)
+            for (var round = 0L; !HasChanged(settingsHash); round++)
             {
                 await Background.PauseAsync(Interval, time, stop);
                 await site.Sessions.EndExpiredAsync();
@@ -81,12 +78,12 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
         await report.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    // If a file can't be read now, for example because of a typing error, the console continues with the settings that it has.
-    private bool HasChanged(string mark)
+    // An unreadable file counts as unchanged, so that a typo does not stop the console.
+    private bool HasChanged(string settingsHash)
     {
         try
         {
-            return _files.Read() is not { } settings || ConsoleFiles.MarkOf(settings) != mark;
+            return _files.Read() is not { } settings || ConsoleFiles.MarkOf(settings) != settingsHash;
         }
         catch (Exception unreadable) when (unreadable is RefusalException or IOException or UnauthorizedAccessException)
         {

@@ -33,8 +33,8 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
         CheckCertificate(settings);
 
         // Lend only the files that this command names: the servers' user can put any path in the stored settings.
-        var named = change(ConsoleFiles.Default(endpoint));
-        ServiceUnit.Lend(layout, [.. new[] { named.Certificate, named.Key }.OfType<string>()]);
+        var fromCommand = change(ConsoleFiles.Default(endpoint));
+        ServiceUnit.Lend(layout, [.. new[] { fromCommand.Certificate, fromCommand.Key }.OfType<string>()]);
 
         ListenAddress.RequireFree(IPEndPoint.Parse(settings.Listen), present?.Listen);
         await ApplyAsync(settings, cancel);

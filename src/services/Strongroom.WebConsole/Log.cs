@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 
 namespace Strongroom.WebConsole;
 
-/// <summary>The log messages of the console.</summary>
 internal static partial class Log
 {
     [LoggerMessage(1, LogLevel.Information, "the console serves {Address}")]

@@ -11,6 +11,7 @@ internal sealed class RepeatedText : JsonConverter<string>
     // Recent texts, at the hash of their JSON. Every thread may replace an entry.
     private static readonly Entry?[] Recent = new Entry?[4096];
 
+    /// <summary>Reads a string, and reuses the cached instance if the same text was read recently.</summary>
     public static string? Read(ref Utf8JsonReader reader)
     {
         var json = reader.ValueSpan;
@@ -22,11 +23,11 @@ internal sealed class RepeatedText : JsonConverter<string>
 
         var hash = new HashCode();
         hash.AddBytes(json);
-        var place = (uint)hash.ToHashCode() % Recent.Length;
-        if (Recent[place] is not { } entry || !json.SequenceEqual(entry.Json))
+        var slot = (uint)hash.ToHashCode() % Recent.Length;
+        if (Recent[slot] is not { } entry || !json.SequenceEqual(entry.Json))
         {
             entry = new(json.ToArray(), reader.GetString()!);
-            Recent[place] = entry;
+            Recent[slot] = entry;
         }
 
         return entry.Text;

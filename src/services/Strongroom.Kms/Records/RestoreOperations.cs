@@ -6,24 +6,22 @@ using Strongroom.Wire;
 
 namespace Strongroom.Kms.Records;
 
-/// <summary>
-/// RestoreRecords, which AWS does not have. It restores records that were damaged and set aside. The records come from a backup and
-/// are still sealed. The cluster's admins must have approved them. The HSMs refuse a key if they know of its deletion.
-/// </summary>
+/// <summary>RestoreRecords (not in AWS): replaces damaged, set-aside records with sealed ones from a backup.</summary>
+/// <remarks>The cluster's admins must approve them. The HSMs refuse a key if they know of its deletion.</remarks>
 internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, ObjectEncryption encryption, TimeProvider time)
 {
     /// <summary>Restores missing records. Without an approval, nothing changes, and the answer contains the statement that admins must approve.</summary>
     public async Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel)
     {
         call.Rights.Require("kms:RestoreRecords", "*");
-        var given = ((JsonArray)call.Input["Records"]!)
+        var sealedRecords = ((JsonArray)call.Input["Records"]!)
             .Select(record => record!.AsObject())
             .Select(record => (Path: record.Text("Path"), Sealed: record.Blob("Content")!))
             .ToArray();
         var mayLoseNames = call.Input.Flag("WithoutTakenNames");
         var statement = DamagedRecords.StatementOf(
             mayLoseNames ? "restore, without names that other objects have taken, the KMS records" : "restore the KMS records",
-            string.Join('\n', given.Select(record => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Sealed))}")),
+            string.Join('\n', sealedRecords.Select(record => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Sealed))}")),
             kmsStore.NeedsShortStatements()
         );
         var answer = new JsonObject { ["Statement"] = statement };
@@ -34,7 +32,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
 
         kmsStore.RequireApproval(statement, approval);
         var records = new List<object>();
-        foreach (var (path, content) in given)
+        foreach (var (path, content) in sealedRecords)
         {
             records.Add(await PrepareAsync(call, Read(path, content), cancel));
         }
@@ -45,10 +43,10 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         answer["Warnings"] = Members.TextArray(warnings.OfType<string>());
         return answer;
 
-        string?[] PutAll(ChangeSet set)
+        string?[] PutAll(ChangeSet changes)
         {
-            PutOtherRecords(set, given, records);
-            return Array.ConvertAll(objects, stored => PutObject(set, stored, records, mayLoseNames));
+            PutOtherRecords(changes, sealedRecords, records);
+            return Array.ConvertAll(objects, stored => PutObject(changes, stored, records, mayLoseNames));
         }
     }
 
@@ -74,7 +72,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
 
     private async Task<KmipObject> PrepareObjectAsync(AwsCall call, KmipObject stored, CancellationToken cancel)
     {
-        // Another scope may have imported the identifier while the object was gone.
+        // If another scope has imported the id while the object was missing, the object gets a substitute.
         await kmsStore.LookAsync();
         if (kmsStore.State.Kmip.Object(stored.Id) is { } other && other.Scope != stored.Scope)
         {
@@ -94,16 +92,16 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         }
 
         Material[] materials = [.. key.Materials];
-        int[] withTokens = [.. Enumerable.Range(0, materials.Length).Where(at => materials[at].IsThere)];
-        var renewed = await fleet.RenewAsync([.. withTokens.Select(at => new WireKeyToken(key.Id, materials[at].Token))], cancel);
-        foreach (var (index, at) in withTokens.Index())
+        int[] tokenPositions = [.. Enumerable.Range(0, materials.Length).Where(position => materials[position].IsThere)];
+        var renewed = await fleet.RenewAsync([.. tokenPositions.Select(position => new WireKeyToken(key.Id, materials[position].Token))], cancel);
+        foreach (var (index, position) in tokenPositions.Index())
         {
             if (renewed[index].Token.IsEmpty)
             {
                 throw new AwsException("KMSInvalidStateException", $"{key.Arn} can't be restored: {renewed[index].Cause}.");
             }
 
-            materials[at] = materials[at] with { Token = renewed[index].Token.ToArray() };
+            materials[position] = materials[position] with { Token = renewed[index].Token.ToArray() };
         }
 
         return key with
@@ -112,20 +110,20 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         };
     }
 
-    // Returns a warning, or null. An object that has already returned stays as it is, so an interrupted repair can be repeated.
-    private static string? PutObject(ChangeSet set, KmipObject stored, List<object> records, bool mayLoseNames)
+    // Restores a KMIP object, and returns a warning or null. An existing object stays, so a repair can be repeated.
+    private static string? PutObject(ChangeSet changes, KmipObject stored, List<object> records, bool mayLoseNames)
     {
-        var existing = set.KmipObject(stored.Id) ?? set.State.Kmip.Object(stored.Scope, stored.Identifier);
+        var existing = changes.KmipObject(stored.Id) ?? changes.State.Kmip.Object(stored.Scope, stored.Identifier);
         var key = new KeyName(stored.Scope.Region, stored.Key);
-        string[] lost = [];
+        string[] lostNames = [];
         if (existing is null)
         {
-            var keyRecord = set.Key(key)
+            var keyRecord = changes.Key(key)
                 ?? records.OfType<KeyRecord>().FirstOrDefault(other => other.Name == key)
                 ?? throw new AwsException("KMSInvalidStateException", $"{stored.Id} needs the KMS key {stored.Key}, which no longer exists.");
             KeyStates.Require(keyRecord, KeyNeed.NotEnding);
-            lost = stored.Deletion is null ? set.State.Kmip.TakenNames(stored, mayLoseNames) : [];
-            set.Put(stored.Without(lost));
+            lostNames = stored.Deletion is null ? changes.State.Kmip.TakenNames(stored, mayLoseNames) : [];
+            changes.Put(stored.Without(lostNames));
         }
         else if ((existing.Scope, existing.Created) != (stored.Scope, stored.Created))
         {
@@ -137,9 +135,9 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
             return $"{stored.Id} is destroyed. To undo that, run: strongroom kmip object restore {stored.Id}";
         }
 
-        if (lost is not [])
+        if (lostNames is not [])
         {
-            return $"{stored.Id} has lost these names, because other objects have them now: {string.Join(", ", lost)}";
+            return $"{stored.Id} has lost these names, because other objects have them now: {string.Join(", ", lostNames)}";
         }
 
         if (existing is not null)
@@ -147,7 +145,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
             return $"{stored.Id} was not missing, and is unchanged.";
         }
 
-        if (set.State.Kmip.KeysOf(stored.Scope).Any(other => other != stored.Key))
+        if (changes.State.Kmip.KeysOf(stored.Scope).Any(other => other != stored.Key))
         {
             return $"{stored.Id} needs the scope's earlier KMS key {stored.Key}. Enable that key, and repeat: strongroom kmip scope set";
         }
@@ -155,17 +153,18 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         return null;
     }
 
-    private static void PutOtherRecords(ChangeSet set, (string Path, byte[] Sealed)[] given, List<object> records)
+    // Restores the records that are not KMIP objects. Both lists have the same order.
+    private static void PutOtherRecords(ChangeSet changes, (string Path, byte[] Sealed)[] sealedRecords, List<object> records)
     {
-        var otherPaths = given.Select(record => record.Path).Where(path => !MissingObjects.Covers(path));
-        if (otherPaths.FirstOrDefault(set.Has) is { } existingPath)
+        var otherPaths = sealedRecords.Select(record => record.Path).Where(path => !MissingObjects.Covers(path));
+        if (otherPaths.FirstOrDefault(changes.Has) is { } existingPath)
         {
             throw new AwsException("AlreadyExistsException", $"The record {existingPath} exists. Only missing records are restored.");
         }
 
-        foreach (var (place, record) in given.Zip(records).Where(pair => pair.Second is not KmipObject))
+        foreach (var (source, record) in sealedRecords.Zip(records).Where(pair => pair.Second is not KmipObject))
         {
-            set.Put(place.Path, record);
+            changes.Put(source.Path, record);
         }
     }
 }

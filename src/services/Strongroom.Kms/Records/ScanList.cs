@@ -1,9 +1,7 @@
 namespace Strongroom.Kms.Records;
 
-/// <summary>
-/// Values by name, for searches that must look at all of them. They are returned roughly in the order in which they were added. That is also
-/// their order in memory, so a scan is several times faster than a walk by name. Several threads can use this object at the same time.
-/// </summary>
+/// <summary>Values by name, for searches that read all of them. Thread-safe.</summary>
+/// <remarks>They come roughly in insertion (memory) order, several times faster than a walk by name.</remarks>
 internal sealed class ScanList<T>
 {
     private readonly Lock _lock = new();

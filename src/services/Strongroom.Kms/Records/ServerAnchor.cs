@@ -10,7 +10,7 @@ public static class ServerAnchor
     public static void Create(string path, ReadOnlySpan<byte> instanceKey, string cluster)
     {
         using var key = RecordOpening.DeriveAnchorKey(instanceKey);
-        File.Delete(path); // from an interrupted run
+        File.Delete(path); // An interrupted run may have left one.
         RecordOpening.CreateAnchor(path, key, new StoreClusterId(cluster));
     }
 

@@ -3,7 +3,7 @@ namespace Strongroom.Kms.Seeds;
 /// <summary>The AWS Encryption SDK decrypts only if an answer has the ARN of its request. For an id that is not a UUID, the stored ARN differs.</summary>
 internal static class ChosenArns
 {
-    /// <summary>In development mode, makes an operation answer with the key's ARN as the request has it.</summary>
+    /// <summary>In development mode, wraps an operation so that its answer repeats the request's key ARN.</summary>
     public static Func<AwsCall, CancellationToken, Task<JsonObject>> Keep(Func<AwsCall, CancellationToken, Task<JsonObject>> operation, bool isDevelopment)
     {
         return isDevelopment ? AnswerAsync : operation;

@@ -38,7 +38,12 @@ internal static class LocalStackTags
             return null;
         }
 
-        var spec = key.Store is null ? KmsKeySpec.Find(key.Spec)! : throw KmsErrors.Tag($"A key in a custom key store can't have the tag {Material}.");
+        if (key.Store is not null)
+        {
+            throw KmsErrors.Tag($"A key in a custom key store can't have the tag {Material}.");
+        }
+
+        var spec = KmsKeySpec.Find(key.Spec)!;
         try
         {
             var given = TypedBase64.Decode(text);

@@ -5,9 +5,7 @@ using Strongroom.Kms.Access;
 
 namespace Strongroom.Kms.Seeds;
 
-/// <summary>
-/// The keys of a test environment, with known ids and material. Do not use it for keys that must be secret: everybody who can read the file has them.
-/// </summary>
+/// <summary>Test keys with known ids and material. They are not secret: every reader of the file has them.</summary>
 /// <param name="Keys">The keys. Each key is created if it does not exist.</param>
 public sealed record SeedFile(SeedKey[] Keys)
 {
@@ -26,11 +24,14 @@ public sealed record SeedFile(SeedKey[] Keys)
         {
             try
             {
-                var fault = key.FindFault();
-                fault ??= ids.Add(KmsKeyReference.IdOfName(key.Id)) ? null : "two keys have this id";
-                if (fault is not null)
+                if (key.FindFault() is { } fault)
                 {
                     throw new FormatException(fault);
+                }
+
+                if (!ids.Add(key.StoredId()))
+                {
+                    throw new FormatException("two keys have this id");
                 }
 
                 _ = key.Principals(); // Throws if the policy is not valid.

@@ -64,7 +64,8 @@ public sealed partial record SeedKey(
     {
         try
         {
-            var key = (JsonSerializer.Deserialize(input.Text("Entry"), SeedJson.Default.SeedKey) ?? throw new FormatException("It is empty.")) with
+            var entry = JsonSerializer.Deserialize(input.Text("Entry"), SeedJson.Default.SeedKey) ?? throw new FormatException("It is empty.");
+            var key = entry with
             {
                 Material = input.OptionalText("Material"),
                 PrivateKey = input.OptionalText("PrivateKey"),

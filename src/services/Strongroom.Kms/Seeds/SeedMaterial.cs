@@ -34,7 +34,7 @@ public static class SeedMaterial
             }
 
             using var file = new PemFile(privateKey);
-            var der = file.Blocks is [var only] ? only.Der : throw new CryptographicException("it must have exactly one PEM block");
+            var der = file.Blocks is [var block] ? block.Der : throw new CryptographicException("it must have exactly one PEM block");
             Pkcs8PrivateKeyInfo.Decode(der, out _, skipCopy: true);
             return [.. der];
         }

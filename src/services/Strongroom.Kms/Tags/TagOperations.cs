@@ -2,7 +2,6 @@ using Strongroom.Kms.Access;
 
 namespace Strongroom.Kms.Tags;
 
-/// <summary>TagResource, UntagResource and ListResourceTags.</summary>
 internal sealed class TagOperations(KeyAccess access, KeyChange changes)
 {
     public Task<JsonObject> TagAsync(AwsCall call, CancellationToken cancel)

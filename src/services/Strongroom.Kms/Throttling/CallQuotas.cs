@@ -2,10 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Strongroom.Kms.Throttling;
 
-/// <summary>
-/// Limits how many calls per second an account can make, by operation. Each account and operation has a bucket that fills at the
-/// operation's rate and holds the calls of one second.
-/// </summary>
+/// <summary>Limits the calls of each account and operation, with a token bucket that holds one second's calls.</summary>
 /// <param name="perSecond">By operation. * gives each other operation its own limit. No entry means no limit.</param>
 internal sealed class CallQuotas(IReadOnlyDictionary<string, double> perSecond, TimeProvider time)
 {
@@ -26,10 +23,10 @@ internal sealed class CallQuotas(IReadOnlyDictionary<string, double> perSecond, 
         }
     }
 
-    private sealed class Bucket(long begun)
+    private sealed class Bucket(long createdAt)
     {
         private readonly Lock _lock = new();
-        private long _filledAt = begun;
+        private long _filledAt = createdAt;
         private double? _callsLeft;
 
         public bool Take(double rate, TimeProvider time)
@@ -38,7 +35,8 @@ internal sealed class CallQuotas(IReadOnlyDictionary<string, double> perSecond, 
             {
                 var now = time.GetTimestamp();
                 var capacity = Math.Max(1, rate);
-                _callsLeft = Math.Min(capacity, (_callsLeft ?? capacity) + (time.GetElapsedTime(_filledAt, now).TotalSeconds * rate));
+                var refill = time.GetElapsedTime(_filledAt, now).TotalSeconds * rate;
+                _callsLeft = Math.Min(capacity, (_callsLeft ?? capacity) + refill); // A new bucket is full.
                 _filledAt = now;
                 if (_callsLeft < 1)
                 {

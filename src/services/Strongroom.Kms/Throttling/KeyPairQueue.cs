@@ -2,10 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Strongroom.Kms.Throttling;
 
-/// <summary>
-/// The calls of one server that need an RSA key pair. They wait here, because an HSM would also generate the pairs of
-/// callers that have given up. They are throttled before the clients' usual time limit of a minute ends.
-/// </summary>
+/// <summary>Queues a server's RSA key generations, as an HSM would also run those of callers that gave up.</summary>
+/// <remarks>Waiting calls are throttled before the clients' usual timeout of one minute.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle.")]
 internal sealed class KeyPairQueue(TimeProvider time)
 {

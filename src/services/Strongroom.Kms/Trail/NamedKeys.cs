@@ -35,7 +35,7 @@ internal static class NamedKeys
         }
         catch (AwsException)
         {
-            return null;
+            return null; // A malformed reference names no key.
         }
     }
 }

@@ -24,12 +24,12 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
         RunAsync(name, (stored.Scope.Account, stored.Scope.Region, stored.Arn, "objectId", stored.Id), change);
 
     /// <summary>Stores new credentials or rights, and logs them. A command's own event is not enough, because its user can delete that.</summary>
-    /// <param name="store">Returns whether it has stored them.</param>
+    /// <param name="store">Returns whether it has stored them. If it returns false, nothing is logged.</param>
     public async Task<bool> GiveRightsAsync(string rights, Func<Task<bool>> store)
     {
-        var logged = CallLog.EventOf("Strongroom", "AwsServiceEvent", "GiveRights", new() { ["rights"] = rights }, time.GetUtcNow());
-        logged["eventSource"] = "iam.amazonaws.com";
-        using var place = Promise(JsonText.Bytes(logged).Length + MaxEventLength);
+        var trailEvent = CallLog.EventOf("Strongroom", "AwsServiceEvent", "GiveRights", new() { ["rights"] = rights }, time.GetUtcNow());
+        trailEvent["eventSource"] = "iam.amazonaws.com";
+        using var reservation = Promise(JsonText.Bytes(trailEvent).Length + MaxEventLength);
         bool? isStored = null; // Stays null if storing throws. Then the outcome is unknown.
         try
         {
@@ -40,12 +40,12 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
         {
             if (isStored is null)
             {
-                logged["errorCode"] = "OutcomeUnknown";
+                trailEvent["errorCode"] = "OutcomeUnknown";
             }
 
             if (isStored != false)
             {
-                place.Append(JsonText.Bytes(logged));
+                reservation.Append(JsonText.Bytes(trailEvent));
             }
         }
     }
@@ -64,7 +64,7 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
 
     private async Task RunAsync(string name, (string Account, string Region, string Arn, string IdName, string Id) subject, Func<Task<JsonObject?>> change)
     {
-        using var place = log.Promise(MaxEventLength);
+        using var reservation = log.Promise(MaxEventLength);
         if (await change() is not { } details)
         {
             return;
@@ -77,7 +77,7 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
             ["type"] = TrailEvent.TypeOf(subject.Arn),
             ["ARN"] = subject.Arn,
         };
-        var logged = new JsonObject
+        var trailEvent = new JsonObject
         {
             ["eventVersion"] = CallLog.Version,
             ["userIdentity"] = new JsonObject { ["accountId"] = subject.Account, ["invokedBy"] = Service },
@@ -96,6 +96,6 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
             ["recipientAccountId"] = subject.Account,
             ["serviceEventDetails"] = details,
         };
-        place.Append(JsonText.Bytes(logged));
+        reservation.Append(JsonText.Bytes(trailEvent));
     }
 }

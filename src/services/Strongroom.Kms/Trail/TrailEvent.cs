@@ -6,15 +6,12 @@ using KmipTable = Strongroom.Kmip.Operations;
 
 namespace Strongroom.Kms.Trail;
 
-/// <summary>
-/// A call in the format of CloudTrail: who did what with which key, and the result. It does not contain any data that was encrypted, signed or decrypted.
-/// </summary>
+/// <summary>Writes a call as a CloudTrail event, without any data that was encrypted, signed or decrypted.</summary>
 internal static class TrailEvent
 {
     // CloudTrail's limit.
     private const int MaxUserAgentLength = 1024;
 
-    // The beginnings of the names of operations that change nothing.
     private static readonly string[] ReadOnly =
     [
         "Describe",
@@ -106,10 +103,14 @@ internal static class TrailEvent
     private static Operation Describe(ServiceOperation model)
     {
         var isReadOnly = Array.Exists(ReadOnly, prefix => model.Name.StartsWith(prefix, StringComparison.Ordinal));
-        var algorithms = model.Input.Members.Keys.Where(name => name.EndsWith("EncryptionAlgorithm", StringComparison.Ordinal));
-        return new(model, isReadOnly, [.. algorithms.Select(name => (name, JsonEncodedText.Encode(char.ToLowerInvariant(name[0]) + name[1..])))]);
+        var algorithms =
+            from member in model.Input.Members.Keys
+            where member.EndsWith("EncryptionAlgorithm", StringComparison.Ordinal)
+            select (member, JsonEncodedText.Encode(char.ToLowerInvariant(member[0]) + member[1..]));
+        return new Operation(model, isReadOnly, [.. algorithms]);
     }
 
+    // Writes the request's parameters. An omitted encryption algorithm is logged with its default.
     private static void WriteRequest(Utf8JsonWriter json, JsonObject input, Operation operation)
     {
         json.WritePropertyName("requestParameters"u8);
@@ -155,17 +156,17 @@ internal static class TrailEvent
         json.WriteEndObject();
     }
 
-    private static void WriteKeys(Utf8JsonWriter json, IList<string> keys)
+    private static void WriteKeys(Utf8JsonWriter json, IList<string> keyArns)
     {
         json.WriteStartArray("resources"u8);
-        for (var at = 0; at < keys.Count; at++)
+        for (var at = 0; at < keyArns.Count; at++)
         {
             // An ARN ends with :ACCOUNT:key/ID.
-            var front = keys[at].AsSpan(0, Math.Max(0, keys[at].LastIndexOf(':')));
+            var upToAccount = keyArns[at].AsSpan(0, Math.Max(0, keyArns[at].LastIndexOf(':')));
             json.WriteStartObject();
-            json.WriteString("accountId"u8, front[(front.LastIndexOf(':') + 1)..]);
-            json.WriteString("type"u8, TypeOf(keys[at]));
-            json.WriteString("ARN"u8, keys[at]);
+            json.WriteString("accountId"u8, upToAccount[(upToAccount.LastIndexOf(':') + 1)..]);
+            json.WriteString("type"u8, TypeOf(keyArns[at]));
+            json.WriteString("ARN"u8, keyArns[at]);
             json.WriteEndObject();
         }
 

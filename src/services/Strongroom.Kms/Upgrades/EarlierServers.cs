@@ -60,19 +60,19 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
         {
             null => "an HSM of this machine, which lists the other servers",
             [] => null,
-            var late =>
-                $"{string.Join(", ", late)}. Upgrade and start each of these servers, or withdraw it with `strongroom kms server delete`. Only its own backups then have its Vault secrets",
+            var notUpgraded =>
+                $"{string.Join(", ", notUpgraded)}. Upgrade and start each of these servers, or withdraw it with `strongroom kms server delete`. Only its own backups then have its Vault secrets",
         };
 
-        string[] Announce(ChangeSet set)
+        string[] Announce(ChangeSet changes)
         {
-            if (set.Deployment() is not { Head: null, Identities: { } shared })
+            if (changes.Deployment() is not { Head: null, Identities: { } shared })
             {
                 return [];
             }
 
             string[] all = [.. (shared.Upgraded ?? []).Union([machine.Server])];
-            set.Put(shared with { Upgraded = all });
+            changes.Put(shared with { Upgraded = all });
             return all;
         }
     }
@@ -81,36 +81,36 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
     public LocalRecords Receive(IdentitiesRecord? shared, RecordHome home) =>
         records.Update(local =>
         {
-            var own = shared is null ? local.WithQueue() : Receive(local.WithQueue(), shared);
-            var followed = local with { Home = store.IsShared ? home : RecordHome.File, IsWithdrawn = false };
-            var isUnchanged = local.Queue is [] && local.Committed.WritesTo(own) is [];
-            return isUnchanged ? followed : followed with { Committed = own, Queue = [] };
+            var merged = shared is null ? local.WithQueue() : Receive(local.WithQueue(), shared);
+            var updated = local with { Home = store.IsShared ? home : RecordHome.File, IsWithdrawn = false };
+            var isUnchanged = local.Queue is [] && local.Committed.WritesTo(merged) is [];
+            return isUnchanged ? updated : updated with { Committed = merged, Queue = [] };
         });
 
     /// <summary>Commits a change, together with the changes of identities that the other servers have not received yet.</summary>
     /// <returns>False if another commit came first.</returns>
     public async Task<bool> SendAsync(StoredDeployment basis, LocalRecords local, RecordWrite[] writes, CancellationToken cancel)
     {
-        var own = local.Committed.Apply(writes);
-        if (store.IsShared && basis.Identities is { } shared && HasUnsharedChanges(own, shared))
+        var changed = local.Committed.Apply(writes);
+        if (store.IsShared && basis.Identities is { } shared && HasUnsharedChanges(changed, shared))
         {
-            var next = shared with { Content = EarlierIdentities.Write(own.Identities()!), Authority = Setting.Read(own, Setting.EndpointAuthority) };
+            var next = shared with { Content = EarlierIdentities.Write(changed.Identities()!), Authority = Setting.Read(changed, Setting.EndpointAuthority) };
             if (next.Content.Length <= MaxIdentityBytes)
             {
-                if (!await store.ChangeAsync(set => Put(set, shared, next), cancel))
+                if (!await store.ChangeAsync(changes => Put(changes, shared, next), cancel))
                 {
                     return false;
                 }
 
-                own = Setting.Write(own, Setting.CommonIdentities, Encoding.UTF8.GetString(next.Content));
+                changed = Setting.Write(changed, Setting.CommonIdentities, Encoding.UTF8.GetString(next.Content));
             }
-            else if (!own.SharesIdentities(local.Committed))
+            else if (!changed.SharesIdentities(local.Committed))
             {
                 throw KmsErrors.Limit("Release 0.1 can't share this many users and policies. Upgrade all KMS servers first.");
             }
         }
 
-        records.Update(current => current with { Committed = current.Committed.Apply(local.Committed.WritesTo(own)) });
+        records.Update(current => current with { Committed = current.Committed.Apply(local.Committed.WritesTo(changed)) });
         return true;
     }
 
@@ -120,17 +120,18 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
         return stored.WritesTo(RecordImport.JoinShared(stored, own, isUnused: false)) is not [];
     }
 
-    private static bool Put(ChangeSet set, IdentitiesRecord expected, IdentitiesRecord next)
+    private static bool Put(ChangeSet changes, IdentitiesRecord expected, IdentitiesRecord next)
     {
-        if (set.Deployment() is not { Head: null } current || current.Identities != expected)
+        if (changes.Deployment() is not { Head: null } current || current.Identities != expected)
         {
             return false;
         }
 
-        set.Put(next);
+        changes.Put(next);
         return true;
     }
 
+    // Merges the shared identities and CA into this machine's records, and remembers the shared version.
     private RecordSet Receive(RecordSet own, IdentitiesRecord shared)
     {
         var joined = RecordImport.JoinShared(RecordsOf(shared), own, machine?.IsUnused(own) == true);

@@ -20,19 +20,19 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
     {
         var limit = Math.Min(int.Parse(call.Input.Text("Limit"), CultureInfo.InvariantCulture), MaxEvents);
         var logs = await DeploymentLogs.FetchAsync(layout, Patience, cancel);
-        var keyIds = Wanted("KeyIds").Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var key = new KeySelection(Wanted("Key")) { KeysOfAlias = keyIds, Account = call.Caller.AccountId }.WithHistory(logs.Read);
+        var keyIds = TextOrEmpty("KeyIds").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var key = new KeySelection(TextOrEmpty("Key")) { KeysOfAlias = keyIds, Account = call.Caller.AccountId }.WithHistory(logs.Read);
         var search = new ActivitySearch(call.Caller.AccountId, call.Rights.FirstAccount ?? "")
         {
-            User = Wanted("User"),
-            IsKnownUser = call.Rights.FindUser(call.Caller.AccountId, Wanted("User")) is not null,
-            Target = Wanted("Key"),
+            User = TextOrEmpty("User"),
+            IsKnownUser = call.Rights.FindUser(call.Caller.AccountId, TextOrEmpty("User")) is not null,
+            Target = TextOrEmpty("Key"),
             KeysOfAlias = key.KeysOfAlias,
-            Operation = Wanted("Action"),
-            Request = Wanted("Request"),
-            Show = Wanted("Show"),
-            Since = Moment("From") ?? DateTimeOffset.MinValue,
-            Until = Moment("Until") ?? DateTimeOffset.MaxValue,
+            Operation = TextOrEmpty("Action"),
+            Request = TextOrEmpty("Request"),
+            Show = TextOrEmpty("Show"),
+            Since = TimeOf("From") ?? DateTimeOffset.MinValue,
+            Until = TimeOf("Until") ?? DateTimeOffset.MaxValue,
         };
         var events = logs.ReadNewest(search.ToSearch(), search.Takes, limit, cancel);
         var gaps = logs.GapsIn(search.Since, search.Until).Union(key.GapsInHistory(logs)).ToArray();
@@ -45,9 +45,9 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
             ["HasOtherMachines"] = logs.HasOtherMachines,
         };
 
-        string Wanted(string name) => call.Input.OptionalText(name) ?? "";
+        string TextOrEmpty(string name) => call.Input.OptionalText(name) ?? "";
 
-        DateTimeOffset? Moment(string name) => call.Input.OptionalText(name) is { } text ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture) : null;
+        DateTimeOffset? TimeOf(string name) => call.Input.OptionalText(name) is { } text ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture) : null;
     }
 
     public async Task<JsonObject> VerifyAsync(CancellationToken cancel) =>

@@ -52,7 +52,9 @@ internal sealed class ApplicationOperations(Layout layout, ControlPlaneClient co
         answer["Revoked"] = RevocationMark.Read(identities.Records.Read(), application.Name)?.PasswordEnded?.ToUnixTimeSeconds();
         if (application.IamUser is { } user)
         {
-            var report = await AskKmsAsync(new(user.Id) { ListsKeys = withKeys, Viewer = new(call.Caller, ForwardedCall.Of(call).Origin) }, cancel);
+            var origin = ForwardedCall.Of(call).Origin;
+            var request = new UserRequest(user.Id) { ListsKeys = withKeys, Viewer = new(call.Caller, origin) };
+            var report = await AskKmsAsync(request, cancel);
             var credentials = _description.OfIamUser(user, identities.Records.Read()).Concat(AppDescription.OfClients(report.Clients));
             answer["Credentials"] = Members.Array(credentials.Select(Write));
             answer["Keys"] = Members.Array(report.Keys.Select(Write));

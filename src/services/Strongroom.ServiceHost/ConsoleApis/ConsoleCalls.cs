@@ -16,10 +16,8 @@ using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.ServiceHost.ConsoleApis;
 
-/// <summary>
-/// Answers the console's calls in the process of the APIs. The KMS logs its calls itself. This class logs all other calls that change something,
-/// and the operations of the console itself.
-/// </summary>
+/// <summary>Answers the console's calls in the process of the APIs.</summary>
+/// <remarks>It logs the console's own operations, and all changes except those that the KMS logs itself.</remarks>
 /// <param name="served">Returns the APIs that the endpoint serves now.</param>
 internal sealed class ConsoleCalls(
     Layout layout,
@@ -42,19 +40,19 @@ internal sealed class ConsoleCalls(
         DelegatedCall call,
         IAwsApi api,
         (Caller Caller, KnownIdentities Identities) who,
-        Func<Task<OperationOutcome?>> letAct
+        Func<Task<OperationOutcome?>> runInConsole
     )
     {
-        var logged = new ConsoleEvent(call, who.Caller);
-        return await trail.RunAsync(logged.Json, async () =>
+        var consoleEvent = new ConsoleEvent(call, who.Caller);
+        return await trail.RunAsync(consoleEvent.Json, async () =>
         {
             var answer = await DelegatedCalls.RunAsync(call, api, who, time.GetUtcNow(), CancellationToken.None);
             if (call.Kind == DelegatedKind.Act && answer.Output is not null)
             {
-                logged.Add(await letAct());
+                consoleEvent.Add(await runInConsole());
             }
 
-            logged.Finish(answer, time.GetUtcNow());
+            consoleEvent.Finish(answer, time.GetUtcNow());
             return answer;
         });
     }
@@ -67,6 +65,7 @@ internal sealed class ConsoleCalls(
         return new DelegatedAnswer([]);
     }
 
+    // Returns false at once if the deployment has no console or no endpoint yet.
     private async Task<bool> ServeAsync(CancellationToken stop)
     {
         var endpoint = new EndpointFiles(layout);
@@ -82,7 +81,7 @@ internal sealed class ConsoleCalls(
         var sampling = _load.RunAsync(ending.Token);
         try
         {
-            await DelegationSocket.ServeAsync(_files.Socket, (call, letAct, cancel) => AnswerAsync(call, identities, ownApis, letAct, cancel), stop);
+            await DelegationSocket.ServeAsync(_files.Socket, (call, act, cancel) => AnswerAsync(call, identities, ownApis, act, cancel), stop);
             return true;
         }
         finally
@@ -155,7 +154,7 @@ internal sealed class ConsoleCalls(
         DelegatedCall call,
         IdentityStore identities,
         Lazy<IAwsApi[]> ownApis,
-        Func<Task<OperationOutcome?>> letAct,
+        Func<Task<OperationOutcome?>> runInConsole,
         CancellationToken cancel
     )
     {
@@ -173,8 +172,8 @@ internal sealed class ConsoleCalls(
                 return new DelegatedAnswer(Output: null, "AccessDeniedException", "The console is off, or your user or role no longer exists.");
             }
 
-            var prefix = call.Permission?.Split(':')[0] ?? call.Api;
-            if (served().Concat(ownApis.Value).FirstOrDefault(api => api.Model.SigningName == prefix) is not { } api)
+            var serviceName = call.Permission?.Split(':')[0] ?? call.Api;
+            if (served().Concat(ownApis.Value).FirstOrDefault(api => api.Model.SigningName == serviceName) is not { } api)
             {
                 return new DelegatedAnswer(Output: null, "ServiceUnavailable", "The endpoint does not serve. Try again, or run: strongroom status");
             }
@@ -191,11 +190,11 @@ internal sealed class ConsoleCalls(
                 return call.Api == "kms" ? answer : answer with { Request = "" };
             }
 
-            return await RunLoggedAsync(call, api, (caller, current), letAct);
+            return await RunLoggedAsync(call, api, (caller, current), runInConsole);
         }
-        catch (AwsException away)
+        catch (AwsException refusal)
         {
-            return new DelegatedAnswer(Output: null, away.Code, away.Message);
+            return new DelegatedAnswer(Output: null, refusal.Code, refusal.Message);
         }
         catch (Exception failure)
         {

@@ -25,7 +25,7 @@ internal static class DeploymentParts
             .. status.Backups.Select(backups => Backups(status.Directory, backups)),
         ];
 
-    // The texts are those of `strongroom status`.
+    // Describes a cluster's backups by their worst finding, with the texts of `strongroom status`.
     private static JsonObject Backups(string directory, BackupStatus backups)
     {
         var worst = new FindingList(BackupFindings.Of(directory, [backups])).AtLeast(Severity.Note).FirstOrDefault();
@@ -85,8 +85,8 @@ internal static class DeploymentParts
             (_, _, true) => "Degraded",
             _ => "Healthy",
         };
-        var withoutEtcd = isKnown ? "SQLite" : "";
-        var detail = members.Length > 0 ? $"etcd, {answering} of {members.Length} members answer" : withoutEtcd;
+        var localDetail = isKnown ? "SQLite" : "";
+        var detail = members.Length > 0 ? $"etcd, {answering} of {members.Length} members answer" : localDetail;
         return Part("store", "Store", state, detail, hsms.Key);
     }
 

@@ -67,7 +67,7 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
         _samples = [.. _samples.TakeLast(Minutes), SampleOf(hsms)];
     }
 
-    // An HSM counts from its start. Without an earlier count, its count is used only if it has just started.
+    // An HSM's counter restarts with the HSM. Without a valid earlier sample, count it only in its first two minutes.
     private static double NewOperations(Sample before, string hsm, (ulong Count, ulong Uptime) now)
     {
         if (before.Hsms.TryGetValue(hsm, out var earlier) && earlier.Count <= now.Count)

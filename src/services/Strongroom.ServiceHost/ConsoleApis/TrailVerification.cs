@@ -13,6 +13,7 @@ internal sealed class TrailVerification(string file)
 {
     private readonly Lock _running = new();
 
+    /// <summary>The saved result of the last verification, or null if none has run.</summary>
     public JsonObject? Last
     {
         get

@@ -78,7 +78,7 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
 
     private Owner? ReadOwner() => _files.Read() is { } endpoint ? new(_files.Identities.Read().Record.Accounts[0], endpoint.Region) : null;
 
-    // Returns when the owner has changed. The owner is null while the deployment has no endpoint.
+    // Runs the API until its owner changes, then waits for running calls. The owner is null without an endpoint.
     private async Task WorkAsync(Owner? owner, CancellationToken stop)
     {
         using var service = owner is null
@@ -117,13 +117,13 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
 
     private async Task<bool> WaitUntilOpenAsync(CancellationToken cancel)
     {
-        var earlier = _failure; // Only a failure after this point counts.
+        var earlierFailure = _failure; // Only a failure after this point counts.
         Reload();
         for (var poll = new PollTimer(OpensWithin); !IsOpenFor(ReadOwner()); await poll.PauseAsync(cancel))
         {
-            if (_failure != earlier || poll.IsOver)
+            if (_failure != earlierFailure || poll.IsOver)
             {
-                throw new RefusalException(_failure != earlier ? _failure!.Message : "The CloudHSM API is still finishing its earlier work.");
+                throw new RefusalException(_failure != earlierFailure ? _failure!.Message : "The CloudHSM API is still finishing its earlier work.");
             }
         }
 

@@ -59,9 +59,8 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
 
     private async Task WriteAuthorityAsync(HttpContext http)
     {
-        var authority = new CustomerAuthority(run.Layout.Customer);
-        var pem = await File.ReadAllTextAsync(authority.CertificateFile, http.RequestAborted);
-        await http.Response.WriteAsync(pem, http.RequestAborted);
+        var file = new CustomerAuthority(run.Layout.Customer).CertificateFile;
+        await http.Response.WriteAsync(await File.ReadAllTextAsync(file, http.RequestAborted), http.RequestAborted);
     }
 
     private static Task RefuseAsync(HttpContext http, int status, string message) => WriteAsync(http, new JsonObject { ["message"] = message }, status);
@@ -134,23 +133,23 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
         var policy = Encoding.UTF8.GetString(await RequestBody.ReadAsync(http.Request) ?? throw new RefusalException("The policy is too long."));
         var identities = new EndpointFiles(run.Layout).Identities;
         var user = identities
-            .Change(all =>
+            .Change(record =>
             {
-                if (!all.Users.Any(other => other.Account == account && other.Name == name))
+                if (!record.Users.Any(other => other.Account == account && other.Name == name))
                 {
-                    all = all.WithUser(account, name, now);
+                    record = record.WithUser(account, name, now);
                 }
 
-                if (all.Find(account, name) is { Keys: [] } keyless)
+                if (record.Find(account, name) is { Keys: [] } keyless)
                 {
-                    all = all.WithKey(keyless, UniqueId.AccessKey(now));
+                    record = record.WithKey(keyless, UniqueId.AccessKey(now));
                 }
 
                 // Remove the user, which also takes it out of its groups. Then add it again without policies.
-                var old = all.Find(account, name);
-                all = all.WithoutUser(old);
-                all = all with { Users = [.. all.Users, old with { Policies = [], Attached = null }] };
-                return policy.Length == 0 ? all : all.WithPolicy(all.Find(account, name), new UserPolicy("test", policy));
+                var old = record.Find(account, name);
+                record = record.WithoutUser(old);
+                record = record with { Users = [.. record.Users, old with { Policies = [], Attached = null }] };
+                return policy.Length == 0 ? record : record.WithPolicy(record.Find(account, name), new UserPolicy("test", policy));
             })
             .Find(account, name);
 

@@ -108,10 +108,11 @@ internal sealed class DevelopmentRun : IAsyncDisposable
 
     public Task AnswerAsync(HttpContext http)
     {
-        // Note changes through the CloudHSM API (Baldr), which a quick reset can't undo.
+        // Remember any change through the CloudHSM API (internal name: Baldr), because a quick reset can't undo it.
         // JSON has the names of the service and the operation in a header, and CBOR has them in the path.
         var names = $"{http.Request.Headers["X-Amz-Target"]}{http.Request.Path}".Split('.', '/');
-        if (names.Contains("BaldrApiService") && !names.Intersect(["DescribeClusters", "DescribeBackups", "ListTags", "GetResourcePolicy"]).Any())
+        string[] readOperations = ["DescribeClusters", "DescribeBackups", "ListTags", "GetResourcePolicy"];
+        if (names.Contains("BaldrApiService") && !names.Intersect(readOperations).Any())
         {
             _hasUsedClusterApi = true;
         }
@@ -156,7 +157,7 @@ internal sealed class DevelopmentRun : IAsyncDisposable
         _stopHsms.Dispose();
     }
 
-    // Applies the seed. The port answers only afterwards, so these calls bypass it, but not the checks and the log.
+    // Applies the seed. The port is not serving yet, so this calls the KMS directly. Checks and logging still apply.
     private Task SeedAsync(Seed? seed, CancellationToken cancel)
     {
         var calls = new UserCalls(new EndpointFiles(Layout).Identities, Kms, TimeProvider.System);

@@ -80,6 +80,7 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
         }
     }
 
+    // Listens on the first free port. For the IPv6 wildcard address, the socket also accepts IPv4.
     private static Socket Listen(IPAddress address, int[] ports)
     {
         var socket = address.Equals(IPAddress.IPv6Any)
@@ -105,16 +106,17 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
 
     private async Task AnswerAsync(HttpContext http)
     {
-        var period = _period;
-        var run = await period.Started.Task.WaitAsync(http.RequestAborted);
+        var current = _period;
+        var run = await current.Started.Task.WaitAsync(http.RequestAborted);
         http.Response.Headers["x-strongroom-mode"] = "development";
         await (ControlPaths.IsMeant(http.Request) ? new ControlPaths(run, ResetAsync).AnswerAsync(http) : run.AnswerAsync(http));
 
         // Requests that arrive together share one reset.
         async Task ResetAsync()
         {
-            period.Next.TrySetResult(new Period());
-            await (await period.Next.Task).Started.Task.WaitAsync(http.RequestAborted);
+            current.Next.TrySetResult(new Period());
+            var next = await current.Next.Task;
+            await next.Started.Task.WaitAsync(http.RequestAborted);
         }
     }
 

@@ -18,7 +18,8 @@ internal sealed class DeployedClusters(Layout layout, ControlPlaneClient control
 
         var access = await control.AskAsync(ControlRequests.ReachCluster, id, cancel);
         var hsms = access.ToOptions(control);
-        if (new KmsFiles(layout).Read()?.WithFiles(new LentFiles(layout).Find) is { ClusterClientCertificate: { } certificate, ClusterClientKey: var key })
+        var kms = new KmsFiles(layout).Read()?.WithFiles(new LentFiles(layout).Find);
+        if (kms is { ClusterClientCertificate: { } certificate, ClusterClientKey: var key })
         {
             var withKey = ClientCertificateFile.Read(certificate, key);
             hsms = hsms with { ClientCertificate = withKey, ReadClientCertificate = null };

@@ -47,7 +47,7 @@ internal sealed class KmsConfiguration(Layout layout, ControlPlaneClient control
             AnchorCopy = place.Store is not null ? null : files.AnchorCopy,
             Identity = files,
             Machine = new ServersMachine(control, record.Server),
-            TakesSeeds = place.IsForTests ? async asked => (await control.AskAsync(ControlRequests.PlaceKms, asked)).IsForTests : null,
+            TakesSeeds = place.IsForTests ? async cancelSeeding => (await control.AskAsync(ControlRequests.PlaceKms, cancelSeeding)).IsForTests : null,
             Quotas = record.Quotas ?? [],
             AttestationAuthorities = record.AttestationAuthorities,
             Proxies = ProxiesOf(record),

@@ -33,11 +33,11 @@ internal sealed class ServersMachine(ControlPlaneClient control, string server) 
             return stored;
         }
 
-        var known = stored.All(VaultSecret.Kind).Select(secret => secret.Ciphertext).ToHashSet();
+        var storedCiphertexts = stored.All(VaultSecret.Kind).Select(secret => secret.Ciphertext).ToHashSet();
         var withDataKey = copy.All(VaultSecret.Kind).Where(secret => secret.Ciphertext is not null);
-        return withDataKey.Where(secret => !known.Contains(secret.Ciphertext)).Aggregate(stored, Add);
+        return withDataKey.Where(secret => !storedCiphertexts.Contains(secret.Ciphertext)).Aggregate(stored, Add);
 
-        // Another data key may have got the same name since the store went back.
+        // If another data key has taken the name since the store was rolled back, add "-earlier" until it is free.
         static RecordSet Add(RecordSet all, VaultSecret secret) =>
             all.Find(VaultSecret.Kind, VaultSecret.Kind.NameOf(secret)) is { Ciphertext: not null }
                 ? Add(all, secret with { Machine = secret.Machine + "-earlier" })

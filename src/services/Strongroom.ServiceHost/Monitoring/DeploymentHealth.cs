@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Strongroom.Aws;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Rules;
@@ -22,8 +23,8 @@ public static class DeploymentHealth
         [
             .. from finding in findings.AtLeast(Severity.Note)
             let machine = finding.Kind.IsShared ? "" : MetricsServer.Label(finding.Machine ?? own)
-            group finding by $"code=\"{finding.Kind.Code}\",severity=\"{finding.Kind.SeverityName}\",of=\"{machine}\",alert=\"{finding.Kind.Alert}\"" into same
-            select new Counter($"{Metric}{{{same.Key}}}", (ulong)same.Count(), IsGauge: true),
+            group finding by $"code=\"{finding.Kind.Code}\",severity=\"{finding.Kind.SeverityName}\",of=\"{machine}\",alert=\"{finding.Kind.Alert}\"" into byLabels
+            select new Counter($"{Metric}{{{byLabels.Key}}}", (ulong)byLabels.Count(), IsGauge: true),
         ];
 
     /// <summary>Returns the machine's first fault that stops these calls, for a health URL; else null.</summary>
@@ -34,8 +35,8 @@ public static class DeploymentHealth
     }
 
     public static JsonArray ToConsole(FindingList findings) =>
-        new([
-            .. findings
+        Members.Array(
+            findings
                 .AtLeast(Severity.Note)
                 .Select(finding => new JsonObject
                 {
@@ -46,6 +47,6 @@ public static class DeploymentHealth
                     ["Remedy"] = finding.Remedy,
                     ["IsFault"] = finding.IsFault,
                     ["IsNote"] = finding.Kind.Severity == Severity.Note,
-                }),
-        ]);
+                })
+        );
 }

@@ -103,9 +103,11 @@ internal sealed class MetricsServer(
     public static async Task<Counter[]> ReadCertificatesAsync(CertificateTable table, CancellationToken cancel) =>
         [
             .. from cert in await table.ReadAsync([], cancel)
-            let of = cert.Kind == CertificateKind.KmipClient || cert.Kind == CertificateKind.OldKmipClient ? "kmip" : cert.Of // often named after users
-            group cert.Expires?.ToUnixTimeSeconds() ?? 0 by (cert.Kind.Name, Of: Label(of)) into same
-            select new Counter($"{CertificateMetric}{{certificate=\"{same.Key.Name}\",of=\"{same.Key.Of}\"}}", (ulong)Math.Max(0, same.Min()), IsGauge: true),
+            let isKmipClient = cert.Kind == CertificateKind.KmipClient || cert.Kind == CertificateKind.OldKmipClient
+            let owner = isKmipClient ? "kmip" : cert.Of // KMIP clients are often named after users.
+            group cert.Expires?.ToUnixTimeSeconds() ?? 0 by (cert.Kind.Name, Of: Label(owner)) into expiries
+            let labels = $"certificate=\"{expiries.Key.Name}\",of=\"{expiries.Key.Of}\""
+            select new Counter($"{CertificateMetric}{{{labels}}}", (ulong)Math.Max(0, expiries.Min()), IsGauge: true),
         ];
 
     internal static string Label(string text) => text.Replace('"', '_').Replace('\\', '_').Replace('\n', '_');

@@ -52,21 +52,21 @@ internal sealed class ServersHealth(
         var ofVault = vault.FindTroubleAsync(deadline.Token);
         var ofKmip = kmip.FindTroubleAsync(deadline.Token);
         var ofStores = kms.FindStoreTroublesAsync(deadline.Token);
-        var loops = describeLoops();
+        var controlState = describeLoops();
         return
         [
             ReportKms(await ofKms) with
             {
                 Obstacle = kms.Obstacle.ToString(),
-                Findings = loops.Findings,
-                Limits = [.. calls.Listeners.SelectMany(listener => listener.ReadLimits()), .. loops.Limits ?? []],
+                Findings = controlState.Findings,
+                Limits = [.. calls.Listeners.SelectMany(listener => listener.ReadLimits()), .. controlState.Limits ?? []],
             },
             .. Report("external key stores", xks.State.Now, await ofXks, () => null),
             .. Report("Vault's clients", vault.State.Now, await ofVault, () => vault.FindTroubleOfSecrets() ?? kms.FindTroubleOfSecrets(vault.Users)),
             .. Report(ChildReport.KmipName, kmip.State.Now, await ofKmip, () => kms.FindTroubleOfClients(kmip.Users))
                 .Select(report => report with { Address = kmip.Listens?.ToString() }),
             .. Failing("import", FindingKind.BackgroundWorkFailing, kms.TroubleOfImport),
-            .. Failing("background work", FindingKind.BackgroundWorkFailing, loops.Trouble ?? kms.TroubleOfLoops),
+            .. Failing("background work", FindingKind.BackgroundWorkFailing, controlState.Trouble ?? kms.TroubleOfLoops),
             .. (await ofStores).SelectMany(failure => Failing($"custom key store {failure.Store}", FindingKind.KeyStoreFailing, failure.Cause)),
         ];
     }
@@ -86,16 +86,17 @@ internal sealed class ServersHealth(
     private static ChildReport[] Failing(string name, FindingKind kind, string? cause) =>
         cause is null ? [] : [Report(name, (false, cause)) with { Code = kind.Code }];
 
+    // Reports an optional server: nothing if it has no state, else its first problem, else that it serves.
     private static ChildReport[] Report(string name, (bool IsServing, string Text)? state, Trouble? trouble, Func<Trouble?> findTroubleOfKeys)
     {
-        if (state is not { } serving)
+        if (state is not { } status)
         {
             return [];
         }
 
-        if (!serving.IsServing || trouble == Trouble.Absent)
+        if (!status.IsServing || trouble == Trouble.Absent)
         {
-            return [Report(name, serving)];
+            return [Report(name, status)];
         }
 
         if (trouble is not null)
@@ -103,7 +104,7 @@ internal sealed class ServersHealth(
             return [Report(name, (false, trouble.Text))];
         }
 
-        return findTroubleOfKeys() is { } ofKeys ? Failing(name, FindingKind.DatabaseKeyUnusable, ofKeys.Text) : [Report(name, serving)];
+        return findTroubleOfKeys() is { } keyTrouble ? Failing(name, FindingKind.DatabaseKeyUnusable, keyTrouble.Text) : [Report(name, status)];
     }
 
     private ChildReport ReportKms(Trouble? trouble)
@@ -115,7 +116,11 @@ internal sealed class ServersHealth(
             return Report(Name, (false, trouble.Text));
         }
 
-        var unusableKeys = Failing(Name, FindingKind.KmsKeysUnusable, state.IsServing ? kms.TroubleOfKeys : null);
-        return unusableKeys is [var report] ? report : Report(Name, state);
+        if (state.IsServing && kms.TroubleOfKeys is { } cause)
+        {
+            return Report(Name, (false, cause)) with { Code = FindingKind.KmsKeysUnusable.Code };
+        }
+
+        return Report(Name, state);
     }
 }

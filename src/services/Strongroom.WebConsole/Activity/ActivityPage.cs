@@ -107,26 +107,28 @@ internal static class ActivityPage
         var timeline = await OpenAsync(visit);
         var isJson = visit["format"] == "json";
         HashSet<string> reportedGaps = [];
-        var (first, hasMore) = await ReadAsync(isFirst: true);
+        var (firstPage, hasMore) = await ReadPageAsync(isFirst: true);
         var name = reportedGaps.Count == 0 ? "activity" : "activity-incomplete";
         string[] headings = ["time", "source", "user", "operation", "target", "error", "address", "request id", "role assumed by", "account"];
-        var file = isJson ? new Download($"{name}.jsonl", "application/jsonl", first) : new($"{name}.csv", "text/csv", [.. Csv.Of(headings, []), .. first]);
+        var file = isJson
+            ? new Download($"{name}.jsonl", "application/jsonl", firstPage)
+            : new Download($"{name}.csv", "text/csv", [.. Csv.Of(headings, []), .. firstPage]);
         return file with { Rest = hasMore ? ReadRestAsync() : null };
 
         async IAsyncEnumerable<byte[]> ReadRestAsync()
         {
             while (hasMore)
             {
-                (var page, hasMore) = await ReadAsync(isFirst: false);
+                (var page, hasMore) = await ReadPageAsync(isFirst: false);
                 yield return page;
             }
         }
 
         // An auditor could mistake an incomplete export for a complete one. So the person must ask for it, and each gap gets a row.
         // A gap on a later page gets only its row, because the search did not show it and offered no choice.
-        async Task<(byte[], bool)> ReadAsync(bool isFirst)
+        async Task<(byte[], bool)> ReadPageAsync(bool isFirst)
         {
-            var (events, isCut) = await timeline.ReadAsync(ExportPageSize, withAuditLogs: true);
+            var (events, hasOlder) = await timeline.ReadAsync(ExportPageSize, withAuditLogs: true);
             var refusesGaps = (isFirst || timeline.HasFailed) && !visit.IsSet("incomplete");
             if (refusesGaps && timeline.Gaps is [var first, ..])
             {
@@ -139,10 +141,10 @@ internal static class ActivityPage
             if (isJson)
             {
                 var lines = newGaps.Select(JsonOfGap).Concat(events.Select(entry => entry.Logged));
-                return (Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line.ToJsonString() + "\n"))), isCut);
+                return (Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line.ToJsonString() + "\n"))), hasOlder);
             }
 
-            return (Csv.Rows(newGaps.Select(RowOfGap).Concat(events.Select(RowOf))), isCut);
+            return (Csv.Rows(newGaps.Select(RowOfGap).Concat(events.Select(RowOf))), hasOlder);
         }
 
         static JsonNode JsonOfGap(string gap) => new JsonObject { ["eventName"] = Missing, ["errorMessage"] = gap };
@@ -217,11 +219,12 @@ internal static class ActivityPage
         return timeline;
     }
 
+    // Returns the regions in which the text could be an alias: the one in its ARN, all regions, or none.
     private static async Task<IEnumerable<string>> RegionsToSearchAsync(Visit visit, string text)
     {
-        if (KeySelection.AsAlias(text).Split(':') is ["arn", _, _, var named, _, _])
+        if (KeySelection.AsAlias(text).Split(':') is ["arn", _, _, var region, _, _])
         {
-            return [named];
+            return [region];
         }
 
         if (text is "" || text.Contains(':', StringComparison.Ordinal) || text.EndsWith('/'))
@@ -232,6 +235,7 @@ internal static class ActivityPage
         return (await visit.TryAsync("strongroom", "ListRegions", [])).Texts("Regions").Union([visit.Region]);
     }
 
+    // Returns a link that keeps the current filters, except the changed ones.
     private static string Address(Visit visit, string path, params (string Name, string? Value)[] changed) =>
         To(path, [.. Filters.Except(changed.Select(field => field.Name)).Select(name => (name, (string?)visit[name])), .. changed]);
 

@@ -71,8 +71,8 @@ internal static class EventTable
             ("Source", entry.Source),
             ("Error", entry.Logged.Text("errorMessage").OrNull() ?? entry.Error)
         );
-        var whole = Code(entry.Logged.Indented());
-        var content = difference is null ? whole : H($"""{difference}<details class="whole"><summary>The whole event</summary>{whole}</details>""");
+        var eventJson = Code(entry.Logged.Indented());
+        var content = difference is null ? eventJson : H($"""{difference}<details class="whole"><summary>The whole event</summary>{eventJson}</details>""");
         return $"""
             <tr class="event"><td>{Time(entry.Time, "seconds")}</td><td title="{entry.User}">{Quiet(KindOfUser(entry))} {entry.Caller.NameFor(account)}</td>
             <td class="operation"><button type="button" class="expands" aria-expanded="false">{entry.Action}</button></td>
@@ -99,8 +99,8 @@ internal static class EventTable
             return Link(To("key", ("id", target), ("region", region)), aliases.GetValueOrDefault(target) ?? target.ShortName());
         }
 
-        return target.Split(':', '/') is ["arn", _, "kmip", var place, _, "object", var scope, _]
-            ? Link(To("kmip/objects", ("scope", scope), ("region", place)), target.ShortName())
+        return target.Split(':', '/') is ["arn", _, "kmip", var kmipRegion, _, "object", var scope, _]
+            ? Link(To("kmip/objects", ("scope", scope), ("region", kmipRegion)), target.ShortName())
             : target;
     }
 

@@ -53,7 +53,7 @@ internal static class PolicyDifference
     // Returns the policy that an event has set, or else the default policy. Indented, so that layout doesn't differ.
     private static string PolicyOf(TimelineEvent entry)
     {
-        var standard = KeyOf(entry)?.Split(':') is ["arn", _, _, var region, var account, _] ? DefaultKeyPolicy.Of(account, region) : "";
-        return (entry.Logged["requestParameters"].Text("policy").OrNull() ?? standard).IndentedPolicy();
+        var defaultPolicy = KeyOf(entry)?.Split(':') is ["arn", _, _, var region, var account, _] ? DefaultKeyPolicy.Of(account, region) : "";
+        return (entry.Logged["requestParameters"].Text("policy").OrNull() ?? defaultPolicy).IndentedPolicy();
     }
 }

@@ -99,7 +99,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
         return time?.Year > 1970 ? time : throw new RefusedException($"'{text}' is not a time after 1970, such as 2026-12-24T18:00Z.");
     }
 
-    // Runs read, and notes its failure as a gap. The log is a cluster's id, or "" for the logs of calls.
+    // `log` is a cluster's id, or "" for the logs of calls.
     private async Task TryAsync(string log, Func<Task> read)
     {
         try
@@ -156,33 +156,33 @@ internal sealed class Timeline(Visit visit, string key, string show)
 
         var archive = await AuditArchiveRelay.AskAsync(visit.Site.Control, cluster, visit.Cancel);
         await using var reader = await AuditReader.OpenAsync(admin, archive, AnswerWithin, visit.Cancel);
-        HashSet<ulong> labelled = [];
+        HashSet<ulong> keysWithLabel = [];
         var filter = new EntryFilter(Key: handle, Failures: show == "refused", From: _from, Until: _until);
         var searchesLabel = handle is null && key is not "";
         if (searchesLabel)
         {
-            labelled = await ClusterKeyList.FindByLabelAsync(admin, key, visit.Cancel);
-            labelled.UnionWith(await reader.FindFormerKeysAsync(key, _from, visit.Cancel));
-            if (labelled.Count > 0)
+            keysWithLabel = await ClusterKeyList.FindByLabelAsync(admin, key, visit.Cancel);
+            keysWithLabel.UnionWith(await reader.FindFormerKeysAsync(key, _from, visit.Cancel));
+            if (keysWithLabel.Count > 0)
             {
-                Gaps.Add(new RefusedException(FilterText.DescribeLabel(labelled)));
+                Gaps.Add(new RefusedException(FilterText.DescribeLabel(keysWithLabel)));
             }
         }
 
-        IsLabelUnknown |= searchesLabel && labelled.Count == 0;
-        var entries = await reader.ReadNewestAsync(filter, Takes, count, firstOf: null, visit.Cancel);
+        IsLabelUnknown |= searchesLabel && keysWithLabel.Count == 0;
+        var entries = await reader.ReadNewestAsync(filter, Matches, count, firstOf: null, visit.Cancel);
         Gaps.AddRange(reader.Gaps.Select(gap => new RefusedException(gap.Text)));
         return entries.Select(entry => TimelineEvent.OfAudit(JsonNode.Parse(JsonLines.ToText(entry))!));
 
         bool MatchesKeyText(AuditEntry entry) =>
-            labelled.Contains(entry.Event.Key ?? 0)
-            || labelled.Contains(entry.Event.SecondKey ?? 0)
+            keysWithLabel.Contains(entry.Event.Key ?? 0)
+            || keysWithLabel.Contains(entry.Event.SecondKey ?? 0)
             || Array.Exists([entry.Event.Target?.Name ?? "", entry.Log.Cluster, entry.Log.Hsm], name => name.Contains(key, StringComparison.OrdinalIgnoreCase));
 
         bool IsHidden(AuditOperation operation) =>
             (show is "changes" or "uses" && Routine.Contains(operation)) || (show == "changes" && Uses.Contains(operation));
 
-        bool Takes(AuditEntry entry) =>
+        bool Matches(AuditEntry entry) =>
             (handle is not null || MatchesKeyText(entry)) // The filter has already compared the handle.
             && operations.Contains(entry.Event.Operation)
             && entry.Subject.User.Contains(visit["user"], StringComparison.OrdinalIgnoreCase)

@@ -50,10 +50,7 @@ internal sealed record TimelineEvent(DateTimeOffset Time, string Source, string 
             call.Text("eventSource").Split('.')[0],
             TrueCaller.Of(call).Arn,
             call.Text("eventName"),
-            call.Items("resources")
-                .Select(resource => resource.Text("ARN"))
-                .Concat(Targets.Select(name => call["requestParameters"].Text(name)))
-                .FirstOrDefault(name => name.Length > 0, ""),
+            FindTarget(call),
             call.Text("errorCode"),
             call
         );
@@ -68,4 +65,12 @@ internal sealed record TimelineEvent(DateTimeOffset Time, string Source, string 
             entry.Text("result") is "CKR_OK" ? "" : entry.Text("result"),
             entry
         );
+
+    // Returns the call's first resource, or else its first parameter that names a target, or "".
+    private static string FindTarget(JsonNode call)
+    {
+        var resources = call.Items("resources").Select(resource => resource.Text("ARN"));
+        var parameters = Targets.Select(name => call["requestParameters"].Text(name));
+        return resources.Concat(parameters).FirstOrDefault(target => target.Length > 0, "");
+    }
 }

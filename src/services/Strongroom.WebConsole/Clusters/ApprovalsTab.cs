@@ -52,10 +52,10 @@ internal static class ApprovalsTab
 
         visit.EventName = "RequestApproval";
         await change.Check();
-        var life = TimeSpan.FromSeconds((await login.Client.GetQuorumSettingsAsync(visit.Cancel)).GeneratedFor);
-        var data = await change.Request();
-        var expires = visit.Site.Time.GetUtcNow() + life;
-        visit.Site.Waiting.Add(new(cluster.Id, visit.Session, login, change, data.ToArray(), expires) { Service = service });
+        var tokenLifetime = TimeSpan.FromSeconds((await login.Client.GetQuorumSettingsAsync(visit.Cancel)).GeneratedFor);
+        var approvalData = await change.Request();
+        var expires = visit.Site.Time.GetUtcNow() + tokenLifetime;
+        visit.Site.Waiting.Add(new(cluster.Id, visit.Session, login, change, approvalData.ToArray(), expires) { Service = service });
         return new Done(cluster.Address("approvals"), $"This change needs {change.Needed} approvals. Stay logged in to the cluster until it has them.", "warn");
     }
 
@@ -163,8 +163,8 @@ internal static class ApprovalsTab
             Form.Of(cluster.Change("approve", operation: "", item), Form.Submit("Approve"), Field.File("Signed token file", "token"))
         );
 
-    // An admin's token blocks the next request for the same service. A crypto user can't delete tokens, but can have
-    // any number. Returns a sentence for each other change that has ended.
+    // Deletes an admin's quorum token, which would block the next request for its service. Crypto users can't delete
+    // tokens, but can have any number. Returns a sentence for each other change that ends with it, or "".
     private static async Task<string> EndTokenAsync(Visit visit, WaitingChanges.Entry ended)
     {
         if (ended.Login.Role != Role.Admin)

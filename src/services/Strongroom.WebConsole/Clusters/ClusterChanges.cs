@@ -23,8 +23,8 @@ internal static class ClusterChanges
             ["BackupRetentionPolicy"] = visit.IsSet("days") ? Retention(visit) : null,
         };
         var created = await visit.CloudHsmAsync("CreateCluster", input);
-        var next = visit.IsSet("backup") ? " Add an HSM. Then an admin accepts the restored users and keys with: strongroom store accept" : "";
-        return new Done(ShownCluster.AddressOf(created["Cluster"].Text("ClusterId")), "The cluster was created." + next);
+        var nextSteps = visit.IsSet("backup") ? " Add an HSM. Then an admin accepts the restored users and keys with: strongroom store accept" : "";
+        return new Done(ShownCluster.AddressOf(created["Cluster"].Text("ClusterId")), "The cluster was created." + nextSteps);
     }
 
     public static async Task<Reply> RunAsync(Visit visit)

@@ -73,17 +73,17 @@ internal static class ClusterKeyChanges
         var mechanism = new WireMechanism(generator, Shape: 0);
 
         // Programs find the two keys of a pair by their common id.
-        WireAttribute[] common =
+        WireAttribute[] ofEveryKey =
         [
             new(Cka.Label, Encoding.UTF8.GetBytes(visit["label"])),
             new(Cka.Id, System.Security.Cryptography.RandomNumberGenerator.GetBytes(16)),
             Flag(Cka.Token),
         ];
-        WireAttribute[] secret = [.. common, Flag(Cka.Private), Flag(Cka.Extractable, visit.IsSet("extractable"))];
+        WireAttribute[] ofSecretOrPrivate = [.. ofEveryKey, Flag(Cka.Private), Flag(Cka.Extractable, visit.IsSet("extractable"))];
         WireAttribute[] onlyEncrypts = [Flag(Cka.Encrypt), Flag(Cka.Decrypt), Flag(Cka.Sign, false), Flag(Cka.Verify, false)];
         return generator == Ckm.AesKeyGen
-            ? session.GenerateKeyAsync(mechanism, [.. secret, .. parameters, .. onlyEncrypts], visit.Cancel)
-            : session.GenerateKeyPairAsync(mechanism, [.. common, .. parameters, Flag(Cka.Verify)], [.. secret, Flag(Cka.Sign)], visit.Cancel);
+            ? session.GenerateKeyAsync(mechanism, [.. ofSecretOrPrivate, .. parameters, .. onlyEncrypts], visit.Cancel)
+            : session.GenerateKeyPairAsync(mechanism, [.. ofEveryKey, .. parameters, Flag(Cka.Verify)], [.. ofSecretOrPrivate, Flag(Cka.Sign)], visit.Cancel);
     }
 
     private static WireAttribute[] Rsa(ulong bits) => [Number(Cka.ModulusBits, bits), new(Cka.PublicExponent, new byte[] { 1, 0, 1 })];

@@ -68,13 +68,13 @@ internal static class ClusterKeysTab
         var keys = found.Keys.Take(PageSize).ToArray();
         var infos = await Task.WhenAll(keys.Select(key => login.Client.GetKeyInfoAsync(key.Handle, visit.Cancel)));
         var uses = await LastKeyUses.ShowAsync(visit, login.Client, [.. keys.Select(key => key.Handle)]);
-        var isUser = login.Role == Role.CryptoUser;
-        var noKeys = Notice("quiet", "Admins and auditors can't create or use keys. Log in as a crypto user for that.");
+        var isCryptoUser = login.Role == Role.CryptoUser;
+        var officerNotice = Notice("quiet", "Admins and auditors can't create or use keys. Log in as a crypto user for that.");
         var rows = keys.Select((key, index) => Row(cluster, login, key, infos[index], uses[index]));
         var firstPage = visit.IsSet("after") ? Address(after: null) : null;
         var nextPage = found.Keys.Length > PageSize ? Address(after: ReferenceOf(keys[^1].Handle)) : null;
         var list = Join(
-            When(!isUser, noKeys),
+            When(!isCryptoUser, officerNotice),
             Form.Filter("cluster", Field.Hidden("id", cluster.Id), Field.Hidden("tab", "keys"), Field.Optional("Label", "text", visit["text"])),
             Table(["Key", "Type", "Attributes", "Owner", "Last used", "Actions"], rows, "No keys were found."),
             Pager(firstPage, nextPage)
@@ -87,7 +87,7 @@ internal static class ClusterKeysTab
             Field.Choice("Type", "kind", ClusterKeyChanges.Kinds),
             Field.Check("Extractable: the key can be wrapped and exported", "extractable")
         );
-        return Card("Keys", list, When(isUser, create));
+        return Card("Keys", list, When(isCryptoUser, create));
 
         string Address(string? after) => To("cluster", ("id", cluster.Id), ("tab", "keys"), ("text", visit["text"]), ("after", after));
     }

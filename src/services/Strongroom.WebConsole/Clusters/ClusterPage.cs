@@ -13,12 +13,12 @@ internal static class ClusterPage
     {
         var cluster = await ShownCluster.ReadAsync(visit);
         var chosenTab = cluster.IsNew ? "" : visit["tab"]; // A cluster that is being set up shows only its HSMs.
-        var (tab, command) = chosenTab switch
+        var (tab, body, command) = chosenTab switch
         {
-            "users" => ("Users", "cloudhsm-cli user list"),
-            "keys" => ("Keys", "cloudhsm-cli key list --verbose"),
-            "approvals" => ("Approvals", "cloudhsm-cli quorum token-sign list"),
-            _ => ("HSMs", $"aws cloudhsmv2 describe-clusters --filters clusterIds={cluster.Id}"),
+            "users" => ("Users", await WithLoginAsync(ClusterUsersTab.ShowAsync), "cloudhsm-cli user list"),
+            "keys" => ("Keys", await WithLoginAsync(ClusterKeysTab.ShowAsync), "cloudhsm-cli key list --verbose"),
+            "approvals" => ("Approvals", await WithLoginAsync(ApprovalsTab.ShowAsync), "cloudhsm-cli quorum token-sign list"),
+            _ => ("HSMs", await HsmsAsync(visit, cluster), $"aws cloudhsmv2 describe-clusters --filters clusterIds={cluster.Id}"),
         };
         var menu = Tabs(
             tab,
@@ -27,13 +27,6 @@ internal static class ClusterPage
             ("Keys", cluster.Address("keys")),
             ("Approvals", cluster.Address("approvals"))
         );
-        var body = tab switch
-        {
-            "Users" => await ClusterLoginForm.AroundAsync(visit, cluster, ClusterUsersTab.ShowAsync),
-            "Keys" => await ClusterLoginForm.AroundAsync(visit, cluster, ClusterKeysTab.ShowAsync),
-            "Approvals" => await ClusterLoginForm.AroundAsync(visit, cluster, ApprovalsTab.ShowAsync),
-            _ => await HsmsAsync(visit, cluster),
-        };
         var trouble = cluster.Details.Text("StateMessage");
         var content = Join(When(trouble.Length > 0, Notice("bad", trouble)), cluster.IsNew ? ClusterSetup.Show(cluster) : menu, body);
         return new Page(ClusterListPage.Section, cluster.Name, content)
@@ -43,15 +36,17 @@ internal static class ClusterPage
             Watch = tab == "HSMs" ? cluster.Watch : "",
             Commands = [command],
         };
+
+        Task<Html> WithLoginAsync(Func<Visit, ShownCluster, ClusterLogin, Task<Html>> show) => ClusterLoginForm.AroundAsync(visit, cluster, show);
     }
 
     /// <summary>The dialog that adds an HSM. It proposes the zone with the fewest HSMs.</summary>
-    public static Html AddHsm(ShownCluster cluster, string text)
+    public static Html AddHsm(ShownCluster cluster, string buttonText)
     {
-        var used = cluster.Hsms.Select(hsm => hsm.Text("AvailabilityZone")).ToArray();
+        var zonesOfHsms = cluster.Hsms.Select(hsm => hsm.Text("AvailabilityZone")).ToArray();
         string[] zones = [.. (cluster.Details["SubnetMapping"] as JsonObject ?? []).Select(subnet => subnet.Key)];
-        var emptiest = zones.MinBy(zone => used.Count(taken => taken == zone)) ?? "";
-        return Form.Dialog(text, "Add an HSM", cluster.Change("change", "CreateHsm"), Field.Choice("Availability zone", "zone", zones, emptiest));
+        var emptiest = zones.MinBy(zone => zonesOfHsms.Count(taken => taken == zone)) ?? "";
+        return Form.Dialog(buttonText, "Add an HSM", cluster.Change("change", "CreateHsm"), Field.Choice("Availability zone", "zone", zones, emptiest));
     }
 
     private static async Task<Html> HsmsAsync(Visit visit, ShownCluster cluster)
@@ -86,8 +81,7 @@ internal static class ClusterPage
     // Only the HSM knows its version and its FIPS module. The result is null if it does not answer quickly.
     private static async Task<Html?> VersionAsync(Visit visit, ShownCluster cluster, JsonNode hsm)
     {
-        var ipV4OrV6 = hsm.Text("EniIp") + hsm.Text("EniIpV6");
-        if (cluster.IsNew || hsm.Text("State") != "ACTIVE" || !IPAddress.TryParse(ipV4OrV6, out var address))
+        if (cluster.IsNew || hsm.Text("State") != "ACTIVE" || !IPAddress.TryParse(IpAddressOf(hsm), out var address))
         {
             return null;
         }
@@ -107,6 +101,8 @@ internal static class ClusterPage
         }
     }
 
+    private static string IpAddressOf(JsonNode hsm) => hsm.Text("EniIp") + hsm.Text("EniIpV6"); // Only one is set.
+
     private static Html?[] Row(ShownCluster cluster, JsonNode hsm, Html? version, JsonNode? load)
     {
         var id = hsm.Text("HsmId");
@@ -119,7 +115,7 @@ internal static class ClusterPage
             Id(id),
             Below(Badge(hsm.Text("State")), hsm.Text("StateMessage")),
             hsm.Text("AvailabilityZone"),
-            Id(hsm.Text("EniIp") + hsm.Text("EniIpV6")),
+            Id(IpAddressOf(hsm)),
             version,
             load?["Sessions"] is null ? null : Below(Count(load.Number("Sessions"), "session"), Count(load.Number("Operations"), "operation")),
             Form.Danger(

@@ -56,7 +56,7 @@ internal static class ClusterUsersTab
         var quorum = await login.Client.GetQuorumSettingsAsync(visit.Cancel);
         var settings = await login.Client.ListSettingsAsync(visit.Cancel);
 
-        // Named approvals have no token for this, so 1 runs the change at once. The HSM's refusal names a new request.
+        // Named approvals have no token for this. So run the change at once (1), and the HSM's refusal names a request.
         var neededForQuorum = settings.Contains(new("named-approvals", "on")) ? 1 : quorum.Quorum;
         var change = visit["do"] == "quorum" ? OfQuorum(visit, login, neededForQuorum) : OfUser(visit, login, quorum.User);
         return await ApprovalsTab.RunOrRequestAsync(visit, cluster, login, change, cluster.Address("users"));
@@ -67,15 +67,15 @@ internal static class ClusterUsersTab
         var value = (ulong)visit.Number("value");
         var service = Array.Find(Services, row => row.Value == visit["service"]);
         var serviceName = service.Value ?? throw new RefusedException("Choose what the quorum is for.");
-        var number = Enum.Parse<QuorumService>(serviceName);
+        var quorumService = Enum.Parse<QuorumService>(serviceName);
         return new ClusterChange(
             $"require {value} approvals for {service.Text.ToLowerInvariant()}",
             needed,
             () => login.Client.GenerateQuorumTokenAsync(QuorumService.Quorum, key: null),
-            () => login.Client.SetQuorumValueAsync(number, value)
+            () => login.Client.SetQuorumValueAsync(quorumService, value)
         )
         {
-            Check = () => RequestChecks.OfQuorumAsync(visit, login.Client, number, value),
+            Check = () => RequestChecks.OfQuorumAsync(visit, login.Client, quorumService, value),
         };
     }
 
@@ -91,21 +91,21 @@ internal static class ClusterUsersTab
         var neededForPassword = isSelf && role != Role.Admin ? 1 : needed; // 1 means that nobody else must approve
         return visit["do"] switch
         {
-            "create" => Of($"create {user}", ApprovedOperation.CreateUser, name, () => client.CreateUserAsync(name, role, password)),
-            "password" => Of($"set a new password for {user}", ApprovedOperation.ChangePassword, name, () =>
+            "create" => Plan($"create {user}", ApprovedOperation.CreateUser, name, () => client.CreateUserAsync(name, role, password)),
+            "password" => Plan($"set a new password for {user}", ApprovedOperation.ChangePassword, name, () =>
                 client.ChangePasswordAsync(name, role, password)
             ) with
             {
                 Needed = neededForPassword,
             },
-            "delete" when heir.Length > 0 => Of($"delete {user} and give its keys to {heir}", ApprovedOperation.DeleteKeyOwner, $"{name} {heir}", () =>
+            "delete" when heir.Length > 0 => Plan($"delete {user} and give its keys to {heir}", ApprovedOperation.DeleteKeyOwner, $"{name} {heir}", () =>
                 client.DeleteUserAsync(name, heir)
             ),
-            "delete" => Of($"delete {user}", ApprovedOperation.DeleteUser, name, () => client.DeleteUserAsync(name, role)),
+            "delete" => Plan($"delete {user}", ApprovedOperation.DeleteUser, name, () => client.DeleteUserAsync(name, role)),
             var other => throw new RefusedException($"The console can't do '{other}'."),
         };
 
-        ClusterChange Of(string text, ApprovedOperation operation, string target, Func<Task> run)
+        ClusterChange Plan(string text, ApprovedOperation operation, string target, Func<Task> run)
         {
             if (visit["do"] == "delete")
             {
@@ -123,13 +123,13 @@ internal static class ClusterUsersTab
     private static Html?[] Row(ShownCluster cluster, ClusterLogin login, WireUser user)
     {
         var role = (Role)user.Role;
-        var who = Join(Field.Hidden("user", user.Name), Field.Hidden("role", RoleName.Of(role)));
-        var isManaged = login.Role == Role.Admin && (role is Role.Admin or Role.CryptoUser);
+        var userFields = Join(Field.Hidden("user", user.Name), Field.Hidden("role", RoleName.Of(role)));
+        var mayManage = login.Role == Role.Admin && (role is Role.Admin or Role.CryptoUser);
         var isSelf = user.Name == login.User && role == login.Role;
         var password = Field.NewPassword("This also unlocks the user.");
-        var setPassword = Form.Dialog("Set password", $"Set a new password for {user.Name}", cluster.Change("user", "password"), who, password);
+        var setPassword = Form.Dialog("Set password", $"Set a new password for {user.Name}", cluster.Change("user", "password"), userFields, password);
         var heir = When(role == Role.CryptoUser, Field.Optional("New owner of its keys", "heir", hint: "Needed if the user owns keys."));
-        var delete = Form.Danger("Delete", $"Delete the user {user.Name}?", cluster.Change("user", "delete"), who, heir, Field.Confirmation(user.Name));
+        var delete = Form.Danger("Delete", $"Delete the user {user.Name}?", cluster.Change("user", "delete"), userFields, heir, Field.Confirmation(user.Name));
         return
         [
             user.Name,
@@ -137,7 +137,7 @@ internal static class ClusterUsersTab
             Badge(user.Locked ? "Locked" : "Active"),
             user.MultiFactor ? "Yes" : "No",
             user.Approves ? "Yes" : "No",
-            Actions(When(isManaged || isSelf, setPassword), When(isManaged, delete)),
+            Actions(When(mayManage || isSelf, setPassword), When(mayManage, delete)),
         ];
     }
 }

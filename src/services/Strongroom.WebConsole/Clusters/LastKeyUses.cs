@@ -17,11 +17,11 @@ internal static class LastKeyUses
         var hsms = (await cluster.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), visit.Cancel)).Hsms;
         var answers = await Task.WhenAll(hsms.Select(hsm => AskAsync(cluster, hsm, keys, visit.Cancel)));
         var now = visit.Site.Time.GetUtcNow();
-        var missing = answers.Contains(null) ? "An HSM did not answer" : "";
+        var warning = answers.Contains(null) ? "An HSM did not answer" : "";
         var never = Quiet("Not since the HSMs started");
         var secondsUnused = keys.Select((_, index) => answers.Min(answer => answer?[index].Unused)); // Min skips nulls.
         var lastUses = secondsUnused.Select(unused => unused is null ? never : Time(now.AddSeconds(-(double)unused)));
-        return [.. lastUses.Select(lastUse => Below(lastUse, missing))];
+        return [.. lastUses.Select(lastUse => Below(lastUse, warning))];
     }
 
     private static async Task<GetKeyTimesReply[]?> AskAsync(HsmClient cluster, WireHsmPlace hsm, ulong[] keys, CancellationToken cancel)

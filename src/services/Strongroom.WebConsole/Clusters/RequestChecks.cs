@@ -37,9 +37,10 @@ internal static class RequestChecks
     public static async Task OfQuorumAsync(Visit visit, HsmClient client, QuorumService service, ulong value)
     {
         var approvers = (await client.ListUsersAsync(visit.Cancel)).Count(user => (Role)user.Role == Role.Admin && user.Approves);
-        if (value < 1 || value > (ulong)Math.Max(1, approvers))
+        var max = Math.Max(1, approvers);
+        if (value < 1 || value > (ulong)max)
         {
-            throw new RefusedException($"Choose 1 to {Math.Max(1, approvers)} approvals. Only admins who have registered a key can approve.");
+            throw new RefusedException($"Choose 1 to {max} approvals. Only admins who have registered a key can approve.");
         }
 
         var quorum = await client.GetQuorumSettingsAsync(visit.Cancel);

@@ -35,13 +35,12 @@ internal sealed record ShownCluster(JsonNode Details)
     public static async Task<ShownCluster[]> ListAsync(Visit visit) =>
         [.. (await ListAllAsync(visit, "Clusters", region: null)).Select(found => new ShownCluster(found)).Where(cluster => cluster.State != "DELETED")];
 
-    /// <param name="what">Clusters or Backups.</param>
+    /// <param name="listName">Clusters or Backups.</param>
     /// <param name="region">Null for the session's region.</param>
-    public static Task<List<JsonNode>> ListAllAsync(Visit visit, string what, string? region) =>
-        Answers.ReadPagesAsync(token => visit.CloudHsmAsync("Describe" + what, new() { ["NextToken"] = token }, region), what, "NextToken");
+    public static Task<List<JsonNode>> ListAllAsync(Visit visit, string listName, string? region) =>
+        Answers.ReadPagesAsync(token => visit.CloudHsmAsync("Describe" + listName, new() { ["NextToken"] = token }, region), listName, "NextToken");
 
     public string Address(string tab = "") => AddressOf(Id, tab);
 
-    /// <summary>Returns the address of a form.</summary>
     public string Change(string path, string operation, string? item = null) => To("cluster/" + path, ("id", Id), ("do", operation), ("item", item));
 }

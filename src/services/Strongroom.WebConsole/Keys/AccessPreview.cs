@@ -31,7 +31,7 @@ internal static class AccessPreview
         return Form.Confirm(visit, address, EffectHash(report));
     }
 
-    // Null if the preview is denied, or the input is invalid, which the change itself reports. Other failures stop it.
+    // Asks the KMS for a change's effect. Null if that is denied, or for invalid input, which the change reports later.
     private static async Task<JsonObject?> DescribeAsync(Visit visit, JsonObject change)
     {
         try

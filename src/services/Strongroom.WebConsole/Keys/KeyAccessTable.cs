@@ -56,7 +56,8 @@ internal static class KeyAccessTable
     {
         string[] ordered = [.. entry.Texts("Actions").OrderByDescending(Important.Contains)];
         var rest = H($""" <details class="more"><summary>{ordered.Length - MaxShown} more</summary>{string.Join(", ", ordered.Skip(MaxShown))}</details>""");
-        return $"<div>{Below(Join(string.Join(", ", ordered.Take(MaxShown)), When(ordered.Length > MaxShown, rest)), entry.Text("Conditions"))}</div>";
+        var actions = Join(string.Join(", ", ordered.Take(MaxShown)), When(ordered.Length > MaxShown, rest));
+        return $"<div>{Below(actions, entry.Text("Conditions"))}</div>";
     }
 
     private static Html NotesOf(JsonObject report) => Join(report.Texts("Notes").Select(note => Hint(note)));
@@ -65,7 +66,7 @@ internal static class KeyAccessTable
     {
         var id = principal.Text("UniqueId");
         var name = principal.Text("Arn").ShortName();
-        var kind = id.StartsWith("AROA", StringComparison.Ordinal) ? "role" : "user";
+        var kind = id.StartsWith("AROA", StringComparison.Ordinal) ? "role" : "user"; // AWS's prefix of role ids
         return Notice("quiet", $"In the policy, {id} is {(name is "" ? $"a deleted {kind}" : $"the deleted {kind} {name}")}. It matches no caller.");
     }
 

@@ -22,8 +22,8 @@ internal static class KeyDetailsTab
             ("ARN", Id(details.Text("Arn")))
         );
         var description = Field.Optional("Description", "description", details.Text("Description"));
-        var describe = Form.Dialog("Change description", "Change the description", key.Change("UpdateKeyDescription"), description);
-        var names = Card(
+        var editDescription = Form.Dialog("Change description", "Change the description", key.Change("UpdateKeyDescription"), description);
+        var aliasCard = Card(
             "Aliases",
             Table(["Alias", "Action"], aliases.Select(alias => AliasRow(key, alias)), "No aliases are visible to you."),
             Form.Dialog("Add alias", "Add an alias", key.Change("CreateAlias"), Field.Text("Alias", "alias"))
@@ -36,8 +36,8 @@ internal static class KeyDetailsTab
         var canRotate = isSymmetric && (details.Text("Origin") is "AWS_KMS" or "EXTERNAL");
         var showsRotation = canRotate && await key.MayAsync(visit, "GetKeyRotationStatus");
         return Join(
-            Card("Configuration", facts, When(KmsKeyKind.HasPublicKey(details.Text("KeySpec")), download), describe),
-            Columns(names, tags),
+            Card("Configuration", facts, When(KmsKeyKind.HasPublicKey(details.Text("KeySpec")), download), editDescription),
+            Columns(aliasCard, tags),
             showsRotation ? await CardAsync("Rotation", () => RotationAsync(visit, key)) : null
         );
     }

@@ -44,19 +44,19 @@ internal static class KeyGrantsTab
 
     private static Html ContextOf(JsonNode? constraints)
     {
-        var equal = constraints?["EncryptionContextEquals"];
-        if ((equal ?? constraints?["EncryptionContextSubset"]) is not JsonObject entries)
+        var exactContext = constraints?["EncryptionContextEquals"];
+        if ((exactContext ?? constraints?["EncryptionContextSubset"]) is not JsonObject entries)
         {
             return Quiet("Any");
         }
 
         if (entries.Count == 0)
         {
-            return Quiet(equal is null ? "Any" : "Must be empty");
+            return Quiet(exactContext is null ? "Any" : "Must be empty");
         }
 
         var lines = entries.Select(entry => H($"<div><code>{entry.Key}={entry.Value?.ToString()}</code></div>"));
-        return Join(Quiet(equal is null ? "Must contain" : "Must be exactly"), Join(lines));
+        return Join(Quiet(exactContext is null ? "Must contain" : "Must be exactly"), Join(lines));
     }
 
     private static string[] OperationsOf(ShownKey key)

@@ -29,10 +29,10 @@ internal static class KeyPage
         ];
         var offered = tabs.Where(item => item.IsOffered || item.Name == tab);
         var menu = Tabs(tab, [.. offered.Select(item => (item.Name, To("key", ("id", key.Name), ("tab", item.Tab))))]);
-        var ending = key.Details.Moment("DeletionDate") is { } date
+        var deletionWarning = key.Details.Moment("DeletionDate") is { } date
             ? Notice("warn", $"<p>This key will be deleted on {Time(date)}. After that, nobody can decrypt what it has encrypted.</p>")
             : null;
-        return new Page(KeyListPage.Section, title, Join(ending, menu, body))
+        return new Page(KeyListPage.Section, title, Join(deletionWarning, menu, body))
         {
             Parent = (KeyListPage.Section, "keys"),
             State = Badge(key.State),
@@ -55,8 +55,8 @@ internal static class KeyPage
             return [Form.Button("Cancel deletion", key.Change("CancelKeyDeletion"))];
         }
 
-        var ofDisabling = Hint("Programs can't use the key until you enable it again.");
-        var disable = Form.Dialog("Disable", $"Disable {title}?", key.Change("DisableKey"), identity, ofDisabling);
+        var disableHint = Hint("Programs can't use the key until you enable it again.");
+        var disable = Form.Dialog("Disable", $"Disable {title}?", key.Change("DisableKey"), identity, disableHint);
         var delete = Form.Danger(
             "Schedule deletion",
             $"Delete {title}?",

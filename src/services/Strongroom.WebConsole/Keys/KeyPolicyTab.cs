@@ -18,10 +18,10 @@ internal static class KeyPolicyTab
         });
         if (policy is null)
         {
-            return editor;
+            return editor; // The policy could not be read, and the card shows why.
         }
 
-        var adding = Form.Dialog(
+        var addUsers = Form.Dialog(
             "Add key users",
             "Add users to the key's policy",
             key.Change("PutKeyPolicy"),
@@ -30,8 +30,8 @@ internal static class KeyPolicyTab
             KeyUsers.Fields(await PeopleChoice.ReadAsync(visit))
         );
         var access = await key.MayAsync(visit, "DescribeKeyAccess")
-            ? await CardAsync("Who has access now", () => KeyAccessTable.OfAsync(visit, key), adding)
-            : Card("Key users", Hint("To see who has access now, you need the permission iam:SimulatePrincipalPolicy."), adding);
+            ? await CardAsync("Who has access now", () => KeyAccessTable.OfAsync(visit, key), addUsers)
+            : Card("Key users", Hint("To see who has access now, you need the permission iam:SimulatePrincipalPolicy."), addUsers);
         return Join(access, editor);
     }
 

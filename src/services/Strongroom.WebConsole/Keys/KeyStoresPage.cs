@@ -38,7 +38,7 @@ internal static class KeyStoresPage
         var stores = (await visit.KmsAsync("DescribeCustomKeyStores", [])).Items("CustomKeyStores");
         var clusters = (await visit.TryAsync("cloudhsm", "DescribeClusters", [])).Items("Clusters");
         var active = clusters.Where(item => item.Text("State") == "ACTIVE").Select(item => item.Text("ClusterId"));
-        string[] free = [.. active.Except(stores.Select(store => store.Text("CloudHsmClusterId")))];
+        string[] unusedClusters = [.. active.Except(stores.Select(store => store.Text("CloudHsmClusterId")))];
         var states = stores.Select(store => store.Text("ConnectionState")).ToArray();
         var noStores = Card(
             "No key stores yet",
@@ -49,7 +49,7 @@ internal static class KeyStoresPage
             "Create a key store in a cluster",
             Change("create-cluster"),
             Field.Text("Name", "name"),
-            Field.Choice("Cluster", "cluster", free),
+            Field.Choice("Cluster", "cluster", unusedClusters),
             Field.File("Certificate of your CA", "anchor", "The file customerCA.crt, with which the cluster was initialized."),
             Field.Password("Password of the crypto user kmsuser", "password")
         );
@@ -64,7 +64,7 @@ internal static class KeyStoresPage
         return new Page(Section, Section, stores.Length == 0 ? noStores : Join(stores.Select(Show)))
         {
             Watch = isChanging ? string.Join(' ', states) : "",
-            Actions = [When(free.Length > 0, createInCluster), createExternal],
+            Actions = [When(unusedClusters.Length > 0, createInCluster), createExternal],
             Commands = ["aws kms describe-custom-key-stores", "aws kms connect-custom-key-store --custom-key-store-id STORE"],
         };
     }

@@ -8,7 +8,6 @@ internal static class KeyTable
     /// <param name="sort">A value of SortBy. A minus before it reverses the order.</param>
     public static Html Of(JsonNode[] keys, DateTimeOffset now, string sort, Func<string, string> addressOf, string empty)
     {
-        // A column is shown only if at least one key has its JSON member.
         (string Heading, string? Sort, string Member, Func<JsonNode, Html?> Cell)[] all =
         [
             ("Key", "Name", "KeyId", Name),
@@ -21,10 +20,10 @@ internal static class KeyTable
         ];
         var columns = Array.FindAll(all, column => keys.Any(key => key[column.Member] is not null));
         var rows = keys.Select(key => Array.ConvertAll(columns, column => key[column.Member] is null ? null : column.Cell(key)));
-        var hidden = When(keys.Any(key => key["KeyMetadata"] is null), Hint("To see a key's state and type, you need kms:DescribeKey for it."));
-        return $"""<div class="keys">{Table([.. columns.Select(column => column.Heading)], rows, empty, Sortable)}</div>{hidden}""";
+        var permissionHint = When(keys.Any(key => key["KeyMetadata"] is null), Hint("To see a key's state and type, you need kms:DescribeKey for it."));
+        return $"""<div class="keys">{Table([.. columns.Select(column => column.Heading)], rows, empty, SortableHeader)}</div>{permissionHint}""";
 
-        Html Sortable(string heading)
+        Html SortableHeader(string heading)
         {
             if (Array.Find(columns, column => column.Heading == heading).Sort is not { } order)
             {

@@ -48,8 +48,8 @@ internal static class KeyUsers
         var account = visit.Session.Person.Account;
         static string? AccountOf(string arn) => arn.Split(':').ElementAtOrDefault(4);
         var outsiders = Typed(visit).Where(name => name != account && AccountOf(name) != account).ToArray();
-        var isConfirmed = visit[Form.Seen] == string.Join(' ', outsiders);
-        if (outsiders is [] || isConfirmed)
+        var confirmation = string.Join(' ', outsiders);
+        if (outsiders is [] || visit[Form.Seen] == confirmation)
         {
             return null;
         }
@@ -57,7 +57,7 @@ internal static class KeyUsers
         var isPublic = outsiders.Contains("*");
         var who = isPublic ? "every account" : string.Join(", ", outsiders);
         var warning = Notice(isPublic ? "bad" : "warn", $"{state} This key's policy gives access to {who}.");
-        return new Fragment(Join(warning, Form.Confirm(visit, address, string.Join(' ', outsiders))));
+        return new Fragment(Join(warning, Form.Confirm(visit, address, confirmation)));
     }
 
     /// <summary>Returns a policy with more key users. A statement that somebody has edited may give other rights, so it stays as it is.</summary>
@@ -91,6 +91,7 @@ internal static class KeyUsers
         }
     }
 
+    // Whether a statement is exactly the one that this class writes, apart from its list of principals.
     private static bool IsUnedited(JsonNode statement, string[] actions)
     {
         if (statement["Principal"] is not JsonObject principal || principal["AWS"] is not { } names)

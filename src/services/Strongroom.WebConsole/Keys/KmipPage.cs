@@ -75,7 +75,9 @@ internal static class KmipPage
 
     private static Html? Links(Visit visit, JsonNode page)
     {
-        return Pager(visit.IsSet("after") ? After(marker: null) : null, page["NextMarker"] is null ? null : After(page.Text("NextMarker")));
+        var firstPage = visit.IsSet("after") ? After(marker: null) : null;
+        var nextPage = page["NextMarker"] is null ? null : After(page.Text("NextMarker"));
+        return Pager(firstPage, nextPage);
 
         string After(string? marker) => To(visit.Path, ("scope", visit["scope"]), ("show", visit["show"]), ("after", marker));
     }

@@ -66,9 +66,9 @@ internal static class NewKeyPage
 
         // Check the alias first, so that no key is created for an alias that is certain to be refused.
         var mayCreateWithAlias = visit.IsSet("alias") && await visit.MayAsync("kms:CreateKey");
-        if (mayCreateWithAlias && await visit.Calls.ForecastAsync("kms:CreateAlias", alias, visit.Region, visit.Cancel) is { } hopeless)
+        if (mayCreateWithAlias && await visit.Calls.ForecastAsync("kms:CreateAlias", alias, visit.Region, visit.Cancel) is { } aliasRefusal)
         {
-            throw new RefusedException($"No key was created. {hopeless.Message}");
+            throw new RefusedException($"No key was created. {aliasRefusal.Message}");
         }
 
         // The KMS previews only keys that exist. A new key has no data yet, so only access from outside needs a question.
@@ -132,7 +132,7 @@ internal static class NewKeyPage
             ("Allow access for Key Administrators", [.. visit.All("administrator").Union(author)], Administration),
             (KeyUsers.Sid, KeyUsers.Chosen(visit), KeyUsers.ActionsFor(spec, usage)),
         ];
-        var written = statements.Where(row => row.Principals.Length > 0).Select(row => KeyUsers.Statement(row.Sid, row.Principals, row.Actions));
-        return new JsonObject { ["Version"] = "2012-10-17", ["Statement"] = new JsonArray([.. written]) }.Indented();
+        var nonEmpty = statements.Where(row => row.Principals.Length > 0).Select(row => KeyUsers.Statement(row.Sid, row.Principals, row.Actions));
+        return new JsonObject { ["Version"] = "2012-10-17", ["Statement"] = new JsonArray([.. nonEmpty]) }.Indented();
     }
 }

@@ -1,9 +1,7 @@
 namespace Strongroom.WebConsole.Keys;
 
-/// <summary>
-/// The fields in which a person chooses among the users and roles that they may list. A field shows only a few. The
-/// script replaces these by the matches of a search, and keeps those that are chosen.
-/// </summary>
+/// <summary>Form fields for choosing among the users and roles that the person may list.</summary>
+/// <remarks>A field shows a few. The script replaces those that are not chosen by a search's matches.</remarks>
 internal sealed class PeopleChoice((string Arn, string Name)[] all)
 {
     private const int MaxShown = 8;

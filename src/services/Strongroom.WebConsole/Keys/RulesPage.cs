@@ -148,9 +148,9 @@ internal static class RulesPage
 
             var quorum = await admin.CallAsync<GetQuorumSettingsRequest, GetQuorumSettingsReply>(new(), visit.Cancel);
             var findings = RuleCheck.OfCluster(rules, cluster, quorum, keys, visit.Site.Time.GetUtcNow());
-            var cut = Notice("warn", $"These are the first of {Count(findings.Count)} findings. strongroom evidence create lists all.");
+            var truncationNotice = Notice("warn", $"These are the first of {Count(findings.Count)} findings. strongroom evidence create lists all.");
             var table = TableOf(findings.Take(MaxFindings), keys.Count, key => H($"<div>{key.Name}</div>{Id(key.Id)}"));
-            return Join(When(findings.Count > MaxFindings, cut), table);
+            return Join(When(findings.Count > MaxFindings, truncationNotice), table);
         }
         catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException)
         {
@@ -171,13 +171,13 @@ internal static class RulesPage
         }
     }
 
-    private static Html TableOf(IEnumerable<RuleFinding> findings, int keys, Func<KeyFacts, Html> name)
+    private static Html TableOf(IEnumerable<RuleFinding> findings, int keyCount, Func<KeyFacts, Html> showKey)
     {
-        return Table(["Key", "Rule", "Finding"], findings.Select(Row), $"No violation was found in {Count(keys, "key")}.");
+        return Table(["Key", "Rule", "Finding"], findings.Select(Row), $"No violation was found in {Count(keyCount, "key")}.");
 
         Html?[] Row(RuleFinding finding) =>
             [
-                finding.Key is { } key ? name(key) : "The cluster",
+                finding.Key is { } key ? showKey(key) : "The cluster",
                 NameOf(finding.Rule),
                 Below(finding.IsViolation ? Badge("Violated", "bad") : Badge("Not checked", "warn"), finding.Reason),
             ];

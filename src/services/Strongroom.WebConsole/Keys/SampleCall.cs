@@ -13,20 +13,20 @@ internal sealed record SampleCall(string Operation, (string Name, string Value)[
     {
         return operation switch
         {
-            "Encrypt" => new(operation, With("Encryption", KmsKeySpec.EncryptDecrypt), [("Plaintext", null)], "CiphertextBlob"),
+            "Encrypt" => new(operation, TextsFor("Encryption", KmsKeySpec.EncryptDecrypt), [("Plaintext", null)], "CiphertextBlob"),
             "GenerateDataKey" => new(operation, [("KeyId", key), ("KeySpec", "AES_256")], [], "CiphertextBlob"),
-            "Decrypt" => new(operation, With("Encryption", KmsKeySpec.EncryptDecrypt), [("CiphertextBlob", "ciphertext.bin")], "Plaintext"),
-            "Sign" => new(operation, With("Signing", KmsKeySpec.SignVerify), [("Message", null)], "Signature"),
-            "Verify" => new(operation, With("Signing", KmsKeySpec.SignVerify), [("Message", null), ("Signature", "signature.bin")], "SignatureValid"),
-            "GenerateMac" => new(operation, With("Mac", KmsKeySpec.GenerateVerifyMac), [("Message", null)], "Mac"),
-            "VerifyMac" => new(operation, With("Mac", KmsKeySpec.GenerateVerifyMac), [("Message", null), ("Mac", "mac.bin")], "MacValid"),
-            "DeriveSharedSecret" => new(operation, With("KeyAgreement", KmsKeySpec.KeyAgreement), [("PublicKey", "peer.der")], "SharedSecret"),
+            "Decrypt" => new(operation, TextsFor("Encryption", KmsKeySpec.EncryptDecrypt), [("CiphertextBlob", "ciphertext.bin")], "Plaintext"),
+            "Sign" => new(operation, TextsFor("Signing", KmsKeySpec.SignVerify), [("Message", null)], "Signature"),
+            "Verify" => new(operation, TextsFor("Signing", KmsKeySpec.SignVerify), [("Message", null), ("Signature", "signature.bin")], "SignatureValid"),
+            "GenerateMac" => new(operation, TextsFor("Mac", KmsKeySpec.GenerateVerifyMac), [("Message", null)], "Mac"),
+            "VerifyMac" => new(operation, TextsFor("Mac", KmsKeySpec.GenerateVerifyMac), [("Message", null), ("Mac", "mac.bin")], "MacValid"),
+            "DeriveSharedSecret" => new(operation, TextsFor("KeyAgreement", KmsKeySpec.KeyAgreement), [("PublicKey", "peer.der")], "SharedSecret"),
 
             // AWS's SDKs lack Encapsulate and Decapsulate.
             _ => new("GetPublicKey", [("KeyId", key)], [], "PublicKey"),
         };
 
-        (string, string)[] With(string kind, string usage) =>
+        (string, string)[] TextsFor(string kind, string usage) =>
             spec == KmsKeySpec.Symmetric ? [("KeyId", key)] : [("KeyId", key), (kind + "Algorithm", Algorithm(usage))];
 
         string Algorithm(string usage) => KmsKeySpec.Find(spec)!.AlgorithmsFor(usage).First(name => !name.EndsWith("SHA_1", StringComparison.Ordinal));

@@ -29,8 +29,8 @@ internal static class AddressLogin
     }
 
     /// <summary>
-    /// Logs in a script for an earlier release, which fetches the one-time address but never posts its form. Its cookie
-    /// has the code, which the first request that needs a session uses up. The address's page links to no such route.
+    /// Logs in a script that was written for an earlier release and only fetches the one-time address. Its cookie has
+    /// the code, which its first request that needs a session redeems. The address's page links to no such route.
     /// </summary>
     public static async Task ContinueScriptAsync(Visit visit)
     {

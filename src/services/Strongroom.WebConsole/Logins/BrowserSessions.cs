@@ -43,13 +43,13 @@ internal sealed class BrowserSessions(TimeSpan idle, TimeProvider time)
     public Task EndExpiredAsync() => RemoveAsync(HasExpired);
 
     /// <summary>Ends sessions together with their logins to clusters.</summary>
-    public Task EndAsync(Func<BrowserSession, bool> isMeant) => RemoveAsync(entry => isMeant(entry.Session));
+    public Task EndAsync(Func<BrowserSession, bool> shouldEnd) => RemoveAsync(entry => shouldEnd(entry.Session));
 
     private bool HasExpired(Entry entry) => time.GetElapsedTime(entry.Used) >= idle || time.GetElapsedTime(entry.Began) >= entry.Session.Lifetime;
 
-    private async Task RemoveAsync(Func<Entry, bool> isMeant)
+    private async Task RemoveAsync(Func<Entry, bool> shouldEnd)
     {
-        var removed = _all.Where(pair => isMeant(pair.Value) && _all.TryRemove(pair)).Select(pair => pair.Value.Session).ToArray();
+        var removed = _all.Where(pair => shouldEnd(pair.Value) && _all.TryRemove(pair)).Select(pair => pair.Value.Session).ToArray();
         await Task.WhenAll(removed.SelectMany(session => session.Clusters.Keys.Select(session.LeaveAsync)));
     }
 

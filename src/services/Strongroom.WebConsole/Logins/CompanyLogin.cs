@@ -3,10 +3,8 @@ using Strongroom.Aws.Identities;
 
 namespace Strongroom.WebConsole.Logins;
 
-/// <summary>
-/// The login with OpenID Connect: the authorization code flow with PKCE. The console stores nothing for a login that has only begun. State, nonce
-/// and verifier are derived from a secret in the browser's cookie.
-/// </summary>
+/// <summary>The login with OpenID Connect: the authorization code flow with PKCE.</summary>
+/// <remarks>A pending login stores nothing: state, nonce and verifier derive from a secret in a cookie.</remarks>
 internal static class CompanyLogin
 {
     private const int MaxNext = 1000;
@@ -54,8 +52,8 @@ internal static class CompanyLogin
         var groups = Claims.Values(claims, settings.GroupsClaim);
         var roles = visit.Site.Identities.Read().Record.AllRoles();
         var ofGroups = settings.Roles.Where(mapping => groups.Contains(mapping.Group));
-        var mapped = ofGroups.SelectMany(mapping => roles.Where(role => role.Id == mapping.RoleId)).Distinct().ToArray();
-        if (mapped is not [var first, ..])
+        var grantedRoles = ofGroups.SelectMany(mapping => roles.Where(role => role.Id == mapping.RoleId)).Distinct().ToArray();
+        if (grantedRoles is not [var firstRole, ..])
         {
             var areGroupsSent = Claims.Find(claims, "_claim_names." + settings.GroupsClaim) is null;
             var cause = areGroupsSent
@@ -65,8 +63,8 @@ internal static class CompanyLogin
         }
 
         var name = await RequireNameAsync(visit, claims, settings);
-        var session = await LoginPages.BeginAsync(visit, Person.Of(first, name), BrowserSession.ByProvider, TimeSpan.FromSeconds(first.LongestSession));
-        session.Roles = [.. mapped.Select(role => (Person.Of(role, name), session.Began.AddSeconds(role.LongestSession)))];
+        var session = await LoginPages.BeginAsync(visit, Person.Of(firstRole, name), BrowserSession.ByProvider, TimeSpan.FromSeconds(firstRole.LongestSession));
+        session.Roles = [.. grantedRoles.Select(role => (Person.Of(role, name), session.Began.AddSeconds(role.LongestSession)))];
         Cookies.LoggedOut.Delete(visit);
         return new Done(LoginPages.Inside(visit, next));
     }
@@ -120,7 +118,7 @@ internal static class CompanyLogin
     private static async Task<JsonObject> ReadClaimsAsync(Visit visit, ProviderSettings settings, string secret)
     {
         using var provider = new Provider(settings);
-        var found = await provider.DiscoverAsync(visit.Cancel);
+        var discovery = await provider.DiscoverAsync(visit.Cancel);
         var grant = new OpenIdConnectMessage
         {
             GrantType = OpenIdConnectGrantTypes.AuthorizationCode,
@@ -128,8 +126,8 @@ internal static class CompanyLogin
             RedirectUri = Callback(visit),
             Parameters = { ["code_verifier"] = Derive(secret, "verifier") },
         };
-        var tokens = await provider.RedeemAsync(found, grant, visit.Cancel);
-        var (claims, fault) = await IdToken.ReadAsync(tokens.Id, found, settings, Derive(secret, "nonce"), visit.Site.Time.GetUtcNow());
+        var tokens = await provider.RedeemAsync(discovery, grant, visit.Cancel);
+        var (claims, fault) = await IdToken.ReadAsync(tokens.Id, discovery, settings, Derive(secret, "nonce"), visit.Site.Time.GetUtcNow());
         if (fault is not null)
         {
             throw LoginPages.Refuse(visit, BrowserSession.ByProvider, $"The identity provider's ID token is not valid: {fault}.");
@@ -138,8 +136,8 @@ internal static class CompanyLogin
         // A provider may send the claims of the scopes only from UserInfo (OpenID Connect Core 5.4).
         string[] required = [settings.GroupsClaim, settings.NameClaim ?? "sub"];
         var lacksRequired = required.Any(claim => Claims.Find(claims, claim) is null);
-        var lacksAddress = settings.NameClaim is null && Claims.VerifiedAddress(claims) is null && settings.Scopes.Split(' ').Contains("email");
-        if (found.UserInfoEndpoint is { Length: > 0 } address && (lacksRequired || lacksAddress))
+        var lacksEmail = settings.NameClaim is null && Claims.VerifiedAddress(claims) is null && settings.Scopes.Split(' ').Contains("email");
+        if (discovery.UserInfoEndpoint is { Length: > 0 } address && (lacksRequired || lacksEmail))
         {
             try
             {

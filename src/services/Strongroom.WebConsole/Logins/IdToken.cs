@@ -32,12 +32,7 @@ internal static class IdToken
             SignatureValidator = string.IsNullOrEmpty(provider.JwksUri) ? (text, _) => new JsonWebToken(text) : null,
         };
         var result = await new JsonWebTokenHandler().ValidateTokenAsync(token, rules);
-        if (result is not { IsValid: true, SecurityToken: JsonWebToken valid })
-        {
-            return ([], Explain(result.Exception));
-        }
-
-        if (Provider.Parse(Base64UrlEncoder.Decode(valid.EncodedPayload)) is not { } claims)
+        if (result is not { IsValid: true, SecurityToken: JsonWebToken valid } || ParseClaims(valid) is not { } claims)
         {
             return ([], Explain(result.Exception));
         }
@@ -55,6 +50,8 @@ internal static class IdToken
 
         return (claims, claims.Text("sub").Length == 0 ? "it names nobody" : null);
     }
+
+    private static JsonObject? ParseClaims(JsonWebToken token) => Provider.Parse(Base64UrlEncoder.Decode(token.EncodedPayload));
 
     private static string Explain(Exception? failure) =>
         failure switch
