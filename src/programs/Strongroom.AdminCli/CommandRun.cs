@@ -34,9 +34,9 @@ internal static class CommandRun
                 return RefuseEmptyValues(parsed);
             }
 
-            if (await DeploymentOwner.RunAsync(parsed, args) is { } exitCode)
+            if (await DeploymentOwner.RunAsync(parsed, args) is { } codeOfRunAsOwner)
             {
-                return exitCode;
+                return codeOfRunAsOwner;
             }
 
             using var commandLog = CommandLog.Begin(parsed);

@@ -10,9 +10,9 @@ internal static class AddressOption
         Of("IP address of this machine for the new HSM (default: a loopback address, which only this machine reaches)");
 
     public static IPAddress Parse(string? text) =>
-        IPAddress.TryParse(text, out var found) ? found : throw new RefusalException($"'{text}' is not an IP address.");
+        IPAddress.TryParse(text, out var address) ? address : throw new RefusalException($"'{text}' is not an IP address.");
 
-    /// <summary>Returns the same option with another description.</summary>
+    /// <summary>Creates the option --address.</summary>
     public static Option<IPAddress?> Of(string description, bool isRequired = false) =>
         new("--address")
         {

@@ -188,7 +188,7 @@ internal static class ClusterCommand
         ExplainStates(layout, [.. descriptions.SelectMany(cluster => cluster.Hsms)]);
     }
 
-    /// <summary>The names of the states come from AWS's API, and say neither why nor what to do.</summary>
+    /// <summary>Prints the causes of the HSMs' states, and the next step. AWS's names of states tell neither.</summary>
     public static void ExplainStates(Layout layout, HsmDescription[] hsms)
     {
         foreach (var hsm in hsms.Where(hsm => hsm.Cause.Length > 0))

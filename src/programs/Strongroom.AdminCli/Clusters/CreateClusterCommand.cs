@@ -57,6 +57,8 @@ internal static class CreateClusterCommand
         await setup.RunAsync(cancel);
         var created = setup.Created!;
         Print(parsed, created);
+
+        // The command counts as finished only after it has shown the activation code.
         new HsmStateFolders(layout).Unmark(HsmId.Parse(created.Hsm), UnfinishedCommand.ClusterCreate);
     }
 
@@ -78,7 +80,6 @@ internal static class CreateClusterCommand
 
     private static void Print(ParseResult parsed, CreatedCluster created)
     {
-        var layout = parsed.Layout();
         if (parsed.WantsJson())
         {
             Results.Print(created, PrintedJson.Default.CreatedCluster);
@@ -88,6 +89,6 @@ internal static class CreateClusterCommand
         Screen.Done($"{created.Cluster} is created in {created.Hsm}");
         Screen.Line($"Activation code, shown this once: {created.ActivationCode}");
         Screen.Line("Next, have your CA sign the cluster's request:");
-        Screen.Command(OwnCommand.In(layout, "cluster csr show", "--cluster", created.Cluster, "--out", "cluster.csr"));
+        Screen.Command(OwnCommand.In(parsed.Layout(), "cluster csr show", "--cluster", created.Cluster, "--out", "cluster.csr"));
     }
 }

@@ -32,10 +32,10 @@ internal static class KeyTrustCommands
 
     private static async Task MarkAsync(ParseResult parsed, bool isTrusted, CancellationToken cancel)
     {
-        var name = parsed.GetValue(Key)!;
+        var labelOrReference = parsed.GetValue(Key)!;
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
-        var key = FilterText.TryNumber(name, out var reference) ? reference : await TrustedKeys.FindAsync(admin, name, cancel);
+        var key = FilterText.TryNumber(labelOrReference, out var reference) ? reference : await TrustedKeys.FindAsync(admin, labelOrReference, cancel);
         await approvals.RunRequestedAsync(() => TrustedKeys.MarkAsync(admin, key, isTrusted, cancel), cancel);
         Screen.Done($"the key {ClusterKeyList.Reference(key)} is {(isTrusted ? "trusted" : "not trusted")}");
     }

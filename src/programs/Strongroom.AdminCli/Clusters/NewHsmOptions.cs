@@ -26,7 +26,7 @@ internal static class NewHsmOptions
 
     public static Option[] All => [.. RootOfTrustOptions.Details, Module, Config, Certificate];
 
-    /// <summary>Adds the options for strongroom-hsm, and those that a repeated command must not contradict.</summary>
+    /// <summary>Adds strongroom-hsm's arguments, and the typed options, which a retry must not contradict.</summary>
     public static NewHsm WithTypedOptions(this NewHsm hsm, ParseResult parsed) => hsm with { Options = Given(parsed), Given = ListTyped(parsed) };
 
     /// <summary>Returns the options that were given, as arguments of strongroom-hsm create.</summary>
@@ -43,7 +43,7 @@ internal static class NewHsmOptions
         [
             .. parsed
                 .CommandResult.Children.OfType<OptionResult>()
-                .Where(given => !given.Implicit && given.Tokens.Count == 1)
-                .Select(given => (given.Option.Name, given.Tokens[0].Value)),
+                .Where(result => !result.Implicit && result.Tokens.Count == 1)
+                .Select(result => (result.Option.Name, result.Tokens[0].Value)),
         ];
 }

@@ -36,20 +36,18 @@ internal static class RootOfTrustOptions
     /// <summary>The options that accompany --root-of-trust.</summary>
     public static Option[] Details => [ShareSet, Tpm, Pcrs, ExternalKey, Variables];
 
-    /// <summary>Returns the refusal for a URI that contains a PIN, or null. Check this before the URI is logged or saved.</summary>
+    /// <summary>Returns an error if the URI has a PIN, or null. Call this before logging or saving the URI.</summary>
     public static string? FindPin(string key) =>
         key.Contains("pin-value", StringComparison.OrdinalIgnoreCase)
             ? "pin-value is not supported. Write the PIN into a file, and name it with pin-source."
             : null;
 
-    /// <summary>Creates the option --root-of-trust.</summary>
-    /// <param name="ifNotGiven">Describes the default.</param>
-    public static Option<string?> Kind(string ifNotGiven)
+    public static Option<string?> Kind(string defaultDescription)
     {
         string[] accepted = [.. RootsOfTrust.All];
         return new Option<string?>("--root-of-trust")
         {
-            Description = $"how the HSM is unsealed when it starts (docs/operate/roots-of-trust.md); if not given, {ifNotGiven}",
+            Description = $"how the HSM is unsealed when it starts (docs/operate/roots-of-trust.md); if not given, {defaultDescription}",
             HelpName = string.Join('|', accepted),
         }.AcceptOnlyFromAmong(accepted);
     }

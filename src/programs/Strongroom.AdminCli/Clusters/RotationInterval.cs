@@ -12,8 +12,7 @@ internal static class RotationInterval
             HelpName = "DAYS|never",
         };
 
-    /// <summary>Returns whether the option is given.</summary>
-    /// <param name="days">The interval; null: never.</param>
+    /// <summary>Returns whether --every is given. For "never", it returns true, and days is null.</summary>
     public static bool TryRead(ParseResult parsed, out int? days)
     {
         var every = parsed.GetValue(Every);

@@ -31,7 +31,8 @@ internal static class SecondFactorLogin
         ReadOnlyMemory<byte> signature = default;
         await SignedFile.AwaitAsync($"{user} must sign for the second factor", file, user, "the file was signed", () =>
         {
-            signature = QuorumTokenFile.Bytes(QuorumTokenFile.Only(QuorumTokenFile.Read(file), file), "signed", file);
+            var token = QuorumTokenFile.Only(QuorumTokenFile.Read(file), file);
+            signature = QuorumTokenFile.Bytes(token, "signed", file);
             if (signature.IsEmpty)
             {
                 throw new InvalidDataException($"{file} is not signed yet: its member \"signed\" is empty.");

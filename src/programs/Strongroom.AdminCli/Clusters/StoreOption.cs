@@ -41,7 +41,6 @@ internal static class StoreOption
     );
     private static readonly Option<string?> Key = OptionWithVariable("--etcd-key", "the certificate's private key (PEM)", "FILE", "ETCDCTL_KEY");
 
-    /// <summary>The options that name an etcd.</summary>
     public static Option[] Etcd => [Endpoints, Ca, Certificate, Key];
 
     public static Option[] All => [Store, .. Etcd];
@@ -54,15 +53,15 @@ internal static class StoreOption
     public static bool IsEtcd(ParseResult parsed) => parsed.GetValue(Store) == InEtcd;
 
     /// <summary>Returns this machine's name if Strongroom is to run etcd itself. Null for any other store.</summary>
-    /// <param name="earlier">The name from an earlier run with such an etcd. It is the default, and --machine then needs no --store.</param>
-    public static string? FindMachine(ParseResult parsed, string? earlier)
+    /// <param name="earlierName">The default, from an earlier run. With it, --machine needs no --store.</param>
+    public static string? FindMachine(ParseResult parsed, string? earlierName)
     {
         var typedName = parsed.GetValue(Machines.MachineOptions.Name);
-        var continuesEarlierRun = earlier is not null && typedName is not null && !IsChosen(parsed);
+        var continuesEarlierRun = earlierName is not null && typedName is not null && !IsChosen(parsed);
         var namesExternalEtcd = parsed.GetValue(Endpoints) is not (null or "") || Etcd.Any(parsed.IsGiven);
         if ((IsEtcd(parsed) || continuesEarlierRun) && !namesExternalEtcd)
         {
-            return typedName ?? earlier ?? Machines.MachineOptions.NameOf(parsed);
+            return typedName ?? earlierName ?? Machines.MachineOptions.NameOf(parsed);
         }
 
         if (typedName is not null)
@@ -96,7 +95,7 @@ internal static class StoreOption
     public static EtcdAccess FindEtcd(ParseResult parsed) =>
         new(EtcdAccess.ParseEndpoints(RequireValue(parsed, Endpoints)), RequireFile(parsed, Ca), RequireFile(parsed, Certificate), RequireFile(parsed, Key));
 
-    /// <summary>Returns the options for the store that were typed, for a command that continues in any working directory.</summary>
+    /// <summary>Returns the typed store options with absolute paths, so that they work in any directory.</summary>
     public static IEnumerable<string> ArgumentsToResume(ParseResult parsed)
     {
         foreach (var (name, value) in NewHsmOptions.ListTyped(parsed))
@@ -129,11 +128,11 @@ internal static class StoreOption
                 "docs/operate/etcd.md shows how to set up etcd with everything that this command needs."
             );
 
-    private static Option<string?> OptionWithVariable(string name, string description, string value, string variable) =>
+    private static Option<string?> OptionWithVariable(string name, string description, string helpName, string variable) =>
         new(name)
         {
             Description = $"{description}; ${variable} if not given",
-            HelpName = value,
+            HelpName = helpName,
             DefaultValueFactory = _ => Environment.GetEnvironmentVariable(variable),
         };
 }

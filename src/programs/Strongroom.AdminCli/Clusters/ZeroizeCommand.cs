@@ -60,19 +60,19 @@ internal static class ZeroizeCommand
         Screen.Command(OwnCommand.In(layout, "hsm delete", "--cluster", hsm.Cluster, id.Value));
     }
 
-    // No fault of another process or file may prevent a zeroization, or delay it for long.
+    // Returns a warning if the KMS's keys may be lost, or "". No failure here may prevent or delay the zeroization.
     private static async Task<string> DescribeKmsLossAsync(Layout layout, HsmRecord hsm, CancellationToken cancel)
     {
-        var asking = Task.Run(() => new KmsKeyArrival(layout, TimeProvider.System).FindOthersLackingAsync(hsm, cancel), cancel);
-        await Task.WhenAny(asking, Task.Delay(TimeSpan.FromSeconds(3), cancel));
-        if (!asking.IsCompletedSuccessfully)
+        var query = Task.Run(() => new KmsKeyArrival(layout, TimeProvider.System).FindOthersLackingAsync(hsm, cancel), cancel);
+        await Task.WhenAny(query, Task.Delay(TimeSpan.FromSeconds(3), cancel));
+        if (!query.IsCompletedSuccessfully)
         {
             return " It is not known whether another HSM has the KMS's keys.";
         }
 
-        var lacking = await asking;
-        return lacking is [_, ..]
-            ? $" The KMS's domain keys have not reached {string.Join(", ", lacking)}. Unless another HSM has them, only a backup brings the KMS's keys back."
+        var hsmsWithoutKeys = await query;
+        return hsmsWithoutKeys is [_, ..]
+            ? $" The KMS's domain keys have not reached {string.Join(", ", hsmsWithoutKeys)}. Unless another HSM has them, only a backup brings the KMS's keys back."
             : "";
     }
 }

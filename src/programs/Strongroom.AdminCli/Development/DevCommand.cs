@@ -79,11 +79,10 @@ internal static class DevCommand
             Words
         );
 
-    private static Option<string?> Text(string name, string value, string description) => new(name) { Description = description, HelpName = value };
+    private static Option<string?> Text(string name, string helpName, string description) => new(name) { Description = description, HelpName = helpName };
 
-    // Returns the option's value, or else that of STRONGROOM_DEV_<OPTION>, or else that of the first given variable
-    // that is set. Those are the variables of local-kms, and of an option's earlier name.
-    private static string? Value(this ParseResult parsed, Option<string?> option, params string[] variables)
+    // The first that is set wins: the option, STRONGROOM_DEV_<OPTION>, the fallbacks (of local-kms, or earlier names).
+    private static string? Value(this ParseResult parsed, Option<string?> option, params string[] fallbacks)
     {
         var given = parsed.GetValue(option);
         if (given is "")
@@ -92,7 +91,7 @@ internal static class DevCommand
         }
 
         var ownVariable = "STRONGROOM_DEV_" + option.Name[2..].Replace('-', '_').ToUpperInvariant();
-        return given ?? variables.Prepend(ownVariable).Select(Variable).FirstOrDefault(value => value is not null);
+        return given ?? fallbacks.Prepend(ownVariable).Select(Variable).FirstOrDefault(value => value is not null);
     }
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
@@ -121,24 +120,24 @@ internal static class DevCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var words = parsed.GetValue(Words) ?? [];
+        var commandWords = parsed.GetValue(Words) ?? [];
         var fromDashes = parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).ToArray();
         var endsWithDashes = fromDashes.Length == 1;
-        var hasWordsBeforeDashes = words.Length > fromDashes.Skip(1).Count();
+        var hasWordsBeforeDashes = commandWords.Length > fromDashes.Skip(1).Count();
         if (endsWithDashes || hasWordsBeforeDashes)
         {
             throw new RefusalException(
-                words is [var unknown, ..] ? $"unknown option or word {unknown}" : "no command follows --",
+                commandWords is [var unknown, ..] ? $"unknown option or word {unknown}" : "no command follows --",
                 "Put a command after --, as in: strongroom dev -- pytest"
             );
         }
 
         var address = Clusters.AddressOption.Parse(parsed.Value(Address) ?? "127.0.0.1");
 
-        // Many programs read PORT, so it counts only beside another variable of local-kms.
+        // Many programs read PORT, so it is used only if another variable of local-kms is set.
         var replacesLocalKms =
-            words is [] && (Variable("KMS_ACCOUNT_ID") ?? Variable("KMS_REGION") ?? Variable("KMS_SEED_PATH") ?? Variable("KMS_DATA_PATH")) is not null;
-        var ports = ChoosePorts(parsed.Value(Port, replacesLocalKms ? ["PORT"] : []), runsCommand: words.Length > 0);
+            commandWords is [] && (Variable("KMS_ACCOUNT_ID") ?? Variable("KMS_REGION") ?? Variable("KMS_SEED_PATH") ?? Variable("KMS_DATA_PATH")) is not null;
+        var ports = ChoosePorts(parsed.Value(Port, replacesLocalKms ? ["PORT"] : []), runsCommand: commandWords.Length > 0);
         DevelopmentServer.AllowUnlockedMemory();
         var seed = parsed.Value(SeedFile, "KMS_SEED_PATH") is { } file ? await Seed.ReadAsync(file, cancel) : null;
         foreach (var warning in seed?.Warnings ?? [])
@@ -147,7 +146,7 @@ internal static class DevCommand
         }
 
         ShellSignals.RestoreBrokenPipeForChildren();
-        var (code, wasInterrupted) = await ServeAsync(parsed, words, address, ports, seed);
+        var (code, wasInterrupted) = await ServeAsync(parsed, commandWords, address, ports, seed);
         if (wasInterrupted && code == Interrupted)
         {
             ShellSignals.EndByInterrupt();
@@ -156,8 +155,8 @@ internal static class DevCommand
         return code;
     }
 
-    // Runs the servers until a signal arrives, or until the user's command (words) has ended.
-    private static async Task<(int Code, bool WasInterrupted)> ServeAsync(ParseResult parsed, string[] words, IPAddress address, int[] ports, Seed? seed)
+    // Runs the servers until a signal arrives, or until the user's command has ended.
+    private static async Task<(int Code, bool WasInterrupted)> ServeAsync(ParseResult parsed, string[] commandWords, IPAddress address, int[] ports, Seed? seed)
     {
         var wasInterrupted = false;
 
@@ -187,20 +186,20 @@ internal static class DevCommand
             await (command ?? Task.CompletedTask);
         }
 
-        var codeWithoutCommand = words.Length > 0 ? Interrupted : 0;
+        var codeWithoutCommand = commandWords.Length > 0 ? Interrupted : 0;
         var code = command is null ? codeWithoutCommand : await command;
         return (code, wasInterrupted);
 
-        void OnReady(IPEndPoint local)
+        void OnReady(IPEndPoint endpoint)
         {
             var settings = DevelopmentRecord.Read(folder.Layout);
             var exposure = IPAddress.IsLoopback(address) ? "" : ", open to the network";
-            (words.Length > 0 ? Console.Error : Console.Out).WriteLine(
-                $"Ready. Strongroom serves http://{local} in DEVELOPMENT MODE{exposure} (account {settings.Account}, {settings.Region}). Variables: {folder.Layout.EnvironmentFile}"
+            (commandWords.Length > 0 ? Console.Error : Console.Out).WriteLine(
+                $"Ready. Strongroom serves http://{endpoint} in DEVELOPMENT MODE{exposure} (account {settings.Account}, {settings.Region}). Variables: {folder.Layout.EnvironmentFile}"
             );
-            if (words.Length > 0)
+            if (commandWords.Length > 0)
             {
-                command = UserCommand.RunAsync(folder.Layout, words, stopCommand.Token);
+                command = UserCommand.RunAsync(folder.Layout, commandWords, stopCommand.Token);
                 _ = command.ContinueWith(_ => stopServers.Cancel(), TaskScheduler.Default);
             }
         }
@@ -230,16 +229,16 @@ internal static class DevCommand
         };
 
     // Returns the ports to try, in order. With a command, any free port (0) will do if the default port is taken.
-    internal static int[] ChoosePorts(string? named, bool runsCommand)
+    internal static int[] ChoosePorts(string? portText, bool runsCommand)
     {
-        if (named is null)
+        if (portText is null)
         {
             return runsCommand ? [DevelopmentServer.DefaultPort, 0] : [DevelopmentServer.DefaultPort];
         }
 
-        if (!ushort.TryParse(named, out var port))
+        if (!ushort.TryParse(portText, out var port))
         {
-            throw new RefusalException($"The port '{named}' is not a number from 0 to 65535.");
+            throw new RefusalException($"The port '{portText}' is not a number from 0 to 65535.");
         }
 
         return [port];

@@ -149,13 +149,17 @@ internal static class EnrollCommands
         );
     }
 
+    // Returns the SHA-256 of the admission file.
     private static async Task<string> AdmitWithServersAsync(ParseResult parsed, SentApplication application, string file, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed) { ClusterId = application.Cluster };
-        var given = RootsOption.All.Concat(CommandApprovals.Options).FirstOrDefault(parsed.IsGiven);
-        if (given is not null && !approvals.AreChosen)
+        var option = RootsOption.All.Concat(CommandApprovals.Options).FirstOrDefault(parsed.IsGiven);
+        if (option is not null && !approvals.AreChosen)
         {
-            throw new RefusalException($"{given.Name} is not for a machine that joins with its servers.", "Leave it out. The admins use `strongroom approve`.");
+            throw new RefusalException(
+                $"{option.Name} is not for a machine that joins with its servers.",
+                "Leave it out. The admins use `strongroom approve`."
+            );
         }
 
         var sha256 = "";

@@ -87,7 +87,7 @@ internal static class HsmMembersCommand
         var hasReceipt = parsed.GetValue(Receipt) is not null;
         if (await removal.WarnOfLossAsync(cluster, id, hasReceipt, cancel) is { } warning)
         {
-            // Released scripts expect no question, even if they inherit a terminal.
+            // Scripts for earlier releases expect no question, even if they inherit a terminal.
             if (!approvals.AreTyped)
             {
                 Screen.Warning($"Warning: {warning}");

@@ -23,7 +23,7 @@ internal static class ApiCommands
             ),
             DeploymentCommand.Create(
                 "show",
-                "Show whether AWS's IAM API is on, and whose policies allow changes through it. " + "Policies are always enforced.",
+                "Show whether AWS's IAM API is on, and whose policies allow changes through it. Policies are always enforced.",
                 "strongroom iam show",
                 Show,
                 CommandLineOptions.Json

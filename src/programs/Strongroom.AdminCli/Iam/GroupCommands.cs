@@ -52,10 +52,10 @@ internal static class GroupCommands
         );
     }
 
-    // Runs an operation on the group. Then prints the user (if any), the text in done, and the group's name.
-    private static async Task RunAsync(ParseResult parsed, string operation, string? user, string done, CancellationToken cancel)
+    // Runs an IAM operation on the group, and prints a line such as "app is in the group auditors".
+    private static async Task RunAsync(ParseResult parsed, string operation, string? user, string outcome, CancellationToken cancel)
     {
         await IamCommand.RunAsync(parsed, operation, cancel, ("GroupName", parsed.GetValue(Group)), ("UserName", user));
-        Screen.Done($"{user} {done} {parsed.GetValue(Group)}".TrimStart());
+        Screen.Done($"{user} {outcome} {parsed.GetValue(Group)}".TrimStart());
     }
 }

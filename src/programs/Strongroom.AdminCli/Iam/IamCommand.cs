@@ -54,7 +54,7 @@ internal static class IamCommand
 
     public static IdentityRecord ReadRecord(ParseResult parsed) => Open(parsed).Read().Record;
 
-    /// <summary>Runs a row of <see cref="IdentityOperations"/> in the account that the options name, and returns its output.</summary>
+    /// <summary>Runs one of the <see cref="IdentityOperations"/> for --account, and returns its output.</summary>
     /// <param name="input">Members that are null are left out.</param>
     public static async Task<Dictionary<string, string>> RunAsync(
         ParseResult parsed,
@@ -64,8 +64,9 @@ internal static class IamCommand
     )
     {
         var members = input.Where(member => member.Value is not null).ToDictionary(member => member.Name, member => member.Value!);
-        Trail.CommandLog.Current?.Describe(operation, parsed.GetValue(Account), members);
-        var output = await new IdentityRequests(parsed.Layout(), TimeProvider.System).SendAsync(new(operation, parsed.GetValue(Account), members), cancel);
+        var account = parsed.GetValue(Account);
+        Trail.CommandLog.Current?.Describe(operation, account, members);
+        var output = await new IdentityRequests(parsed.Layout(), TimeProvider.System).SendAsync(new(operation, account, members), cancel);
         Trail.CommandLog.Current?.Answer(output);
         return output;
     }
@@ -84,7 +85,8 @@ internal static class IamCommand
     {
         var identities = Open(parsed);
         identities.EndSessions();
-        if (identities.Records.Local is { Home: RecordHome.SharedKms, Revision: 0 })
+        var isNotSharedYet = identities.Records.Local is { Home: RecordHome.SharedKms, Revision: 0 };
+        if (isNotSharedYet)
         {
             Screen.Done("all sessions of this machine's endpoint have ended");
             Screen.Warning("Until all KMS servers are upgraded, each has its own sessions. Run the command on each machine.");

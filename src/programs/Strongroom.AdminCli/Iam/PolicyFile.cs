@@ -35,7 +35,7 @@ internal static class PolicyFile
         try
         {
             var document = SavedJson.ParseNode(text);
-            return IsStrictJson(text) ? text : document?.ToJsonString(Plain) ?? text;
+            return document is null || IsStrictJson(text) ? text : document.ToJsonString(Plain);
         }
         catch (JsonException malformed)
         {

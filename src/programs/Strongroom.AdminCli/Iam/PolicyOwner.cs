@@ -18,14 +18,15 @@ internal static class PolicyOwner
         return given.Length == 1 ? given[0] : throw new RefusalException("Name one user, role or group: --user, --iam-role or --group.");
     }
 
-    /// <summary>Runs Put…Policy or Delete…Policy for the user, role or group that the option names.</summary>
+    /// <summary>Runs an operation such as PutUserPolicy. Deleting a policy by its ARN detaches it instead.</summary>
     public static Task ChangeAsync(ParseResult parsed, string verb, string? policy, string? document, CancellationToken cancel)
     {
         var kind = KindOf(parsed);
         var detachesManagedPolicy = document is null && policy?.StartsWith("arn:", StringComparison.Ordinal) == true;
+        var owner = ($"{kind}Name", NameOf(parsed));
         return detachesManagedPolicy
-            ? IamCommand.RunAsync(parsed, $"Detach{kind}Policy", cancel, ($"{kind}Name", NameOf(parsed)), ("PolicyArn", policy))
-            : IamCommand.RunAsync(parsed, $"{verb}{kind}Policy", cancel, ($"{kind}Name", NameOf(parsed)), ("PolicyName", policy), ("PolicyDocument", document));
+            ? IamCommand.RunAsync(parsed, $"Detach{kind}Policy", cancel, owner, ("PolicyArn", policy))
+            : IamCommand.RunAsync(parsed, $"{verb}{kind}Policy", cancel, owner, ("PolicyName", policy), ("PolicyDocument", document));
     }
 
     private static string KindOf(ParseResult parsed)

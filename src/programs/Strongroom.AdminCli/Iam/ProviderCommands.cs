@@ -79,7 +79,7 @@ internal static class ProviderCommands
         );
         Screen.Done($"trust policies can name {output["Arn"]}");
 
-        // The issuer may start later, or the servers may use another proxy. So a failure does not undo the change.
+        // Only warn if the keys can't be fetched: the issuer may start later, or the servers may use another proxy.
         var stored = Array.Find(IamCommand.ReadRecord(parsed).AllProviders(), provider => provider.Arn == output["Arn"]);
         if (stored is not null && await IssuerKeys.TestAsync(stored).WaitAsync(cancel) is { } fault)
         {
@@ -87,7 +87,7 @@ internal static class ProviderCommands
         }
     }
 
-    // Reads and checks a file; null if none is named. The check must find a private key before the input is logged.
+    // Returns null if no file is named. The check runs here, so that a private key is refused before it is logged.
     private static async Task<string?> ReadAsync(string? file, Func<string, string> check, CancellationToken cancel)
     {
         if (file is null)

@@ -87,8 +87,7 @@ internal static class RoleCommands
     private static async Task CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
         var trust = await PolicyFile.ReadAsync(parsed.GetValue(Trust)!, cancel);
-        var path = parsed.GetValue(IamCommand.Path);
-        var arn = await ChangeAsync(parsed, "CreateRole", trust, parsed.GetValue(MaxSession), path, cancel);
+        var arn = await ChangeAsync(parsed, "CreateRole", trust, parsed.GetValue(MaxSession), parsed.GetValue(IamCommand.Path), cancel);
         Screen.Done($"created the role {arn}");
     }
 
@@ -109,14 +108,13 @@ internal static class RoleCommands
     // Changes a role and returns its ARN. Warns of providers that are not registered.
     private static async Task<string> ChangeAsync(ParseResult parsed, string operation, string? trust, int? seconds, string? path, CancellationToken cancel)
     {
-        var maxSession = seconds?.ToString(CultureInfo.InvariantCulture);
         var role = await IamCommand.RunAsync(
             parsed,
             operation,
             cancel,
             ("RoleName", parsed.GetValue(Role)),
             ("PolicyDocument", trust),
-            ("MaxSessionDuration", maxSession),
+            ("MaxSessionDuration", seconds?.ToString(CultureInfo.InvariantCulture)),
             ("Path", path)
         );
         foreach (var principal in role["UnknownPrincipals"].Split('\n', StringSplitOptions.RemoveEmptyEntries))
@@ -144,8 +142,7 @@ internal static class RoleCommands
     {
         var record = IamCommand.ReadRecord(parsed);
         PrintedRole[] roles = [.. record.AllRoles().Select(role => Describe(record, role))];
-        string[] headings = ["role", "longest session", "policies"];
-        Results.Print(parsed, roles, PrintedJson.Default.PrintedRoleArray, headings, RowOf);
+        Results.Print(parsed, roles, PrintedJson.Default.PrintedRoleArray, ["role", "longest session", "policies"], RowOf);
     }
 
     private static Cell[] RowOf(PrintedRole role) => [role.Arn, $"{role.LongestSession} s", string.Join(", ", role.Policies)];

@@ -116,16 +116,16 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
             Screen.Command(OwnCommand.In(layout, "unseal"));
         }
 
-        string[] reachable = [.. answers.Hsms!.Where(address => address != InitAnswers.Local)];
+        string[] remoteAddresses = [.. answers.Hsms!.Where(address => address != InitAnswers.Local)];
         if (answers.Machine is not null && application is not null)
         {
             Screen.Line($"On a client, when all machines have joined, with a copy of {new Applications(layout).BundleOf(application)}:");
             Screen.Command($"strongroom connect {application}.bundle");
         }
-        else if (reachable.Length > 0)
+        else if (remoteAddresses.Length > 0)
         {
             Screen.Line($"On other machines, with a copy of {Path.Combine(layout.Client, "customerCA.crt")}:");
-            Screen.Command($"configure-pkcs11 -a {string.Join(' ', reachable)} --hsm-ca-cert customerCA.crt");
+            Screen.Command($"configure-pkcs11 -a {string.Join(' ', remoteAddresses)} --hsm-ca-cert customerCA.crt");
         }
     }
 

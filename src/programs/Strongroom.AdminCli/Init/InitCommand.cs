@@ -98,7 +98,7 @@ internal static class InitCommand
         return 0;
     }
 
-    // Adds the store to the answers: that of the options, or else of the answers, or else of the interrupted run.
+    // Adds the store to the answers. The options win over the answers, and those win over an interrupted run.
     // Without this, a run that continues without the options would create the cluster in SQLite.
     internal static InitAnswers ChooseStore(ParseResult parsed, InitAnswers answers, Layout layout)
     {
@@ -136,7 +136,7 @@ internal static class InitCommand
         }
     }
 
-    // The roots, the CA and the passwords of a development cluster are on this machine, and init would not move them.
+    // Such a cluster may be for development. Its CAs and passwords are on this machine, and init would not move them.
     private static void RefuseDevelopment(Layout layout)
     {
         if (!InitAnswers.AreStored(layout) && DeploymentFile.Read(layout).Clusters.Length > 0)

@@ -27,7 +27,8 @@ internal sealed record InitQuestion(string Member, string Why, string Prompt, Fu
     /// <summary>Returns the file that <c>init</c> will read because of an answer. Returns null if there is none.</summary>
     public Func<string, string?> InputFile { get; init; } = _ => null;
 
-    /// <summary>Like <see cref="Fault"/>, but also opens the answer's file. A saved answer is not checked so, because its medium may be locked away.</summary>
+    /// <summary>Returns what is wrong with a typed answer or with the file that it names, or null.</summary>
+    /// <remarks>Don't use this for a saved answer: its file may be on a medium that is locked away.</remarks>
     public string? FindFaultOfTyped(string text)
     {
         if (Fault(text) is { } fault)

@@ -47,14 +47,14 @@ internal static class Interview
         return answers;
     }
 
-    private static void Check(InitQuestion question, string given)
+    private static void Check(InitQuestion question, string answer)
     {
-        if (question.Choices.Length > 0 && !question.Choices.Contains(given))
+        if (question.Choices.Length > 0 && !question.Choices.Contains(answer))
         {
-            throw new RefusalException($"\"{question.Member}\" is {string.Join(" or ", question.Choices)}, not {given}.");
+            throw new RefusalException($"\"{question.Member}\" is {string.Join(" or ", question.Choices)}, not {answer}.");
         }
 
-        if (question.Fault(given) is { } fault)
+        if (question.Fault(answer) is { } fault)
         {
             throw new RefusalException($"\"{question.Member}\": {fault}");
         }
@@ -65,7 +65,7 @@ internal static class Interview
         Screen.Line();
         AnsiConsole.Write(new Text(question.Why + "\n")); // wraps lines between words
 
-        // The library adds no colon after a quotation mark, unless a default or a list of choices follows.
+        // Spectre.Console adds the colon itself if it shows a default or a list of choices.
         var colon = defaultAnswer is null && question.Choices.Length == 0 ? ":" : "";
         var prompt = new TextPrompt<string>(Markup.Escape(question.Prompt + colon)).Validate(text =>
             question.FindFaultOfTyped(text.Trim()) is { } fault ? ValidationResult.Error(Markup.Escape(fault)) : ValidationResult.Success()

@@ -26,20 +26,20 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     internal bool IsOfDryRun { get; init; }
 
     /// <summary>Whether the command is the top-level init, join or restore, which end with the hand-over.</summary>
-    public static bool Ends(Command command) => command.Name is InitCommand.Name or "join" or "restore" && command.Parents.All(parent => parent is RootCommand);
+    public static bool Ends(Command command) =>
+        (command.Name is InitCommand.Name or "join" or "restore") && command.Parents.All(parent => parent is RootCommand);
 
     /// <summary>Returns the hand-over after init, join or restore. Null for others, and without a service.</summary>
     public static ServiceHandOver? For(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
         var setsMachineUp = Ends(command) && parsed.Action == command.Action; // not for --help
-        var isInit = command.Name == InitCommand.Name;
         return setsMachineUp && ServiceUnit.Installed(parsed.Layout()) is { } service
-            ? new(parsed.Layout(), service) { IsOfInit = isInit, IsOfDryRun = RestoreCommand.IsDryRun(parsed) }
+            ? new(parsed.Layout(), service) { IsOfInit = command.Name == InitCommand.Name, IsOfDryRun = RestoreCommand.IsDryRun(parsed) }
             : null;
     }
 
-    /// <summary>Creates the service's folder for its user. A folder of root that has no deployment, such as a new disk, is given to that user too.</summary>
+    /// <summary>Creates the folder for the service's user, or takes it over from root, as on a new disk.</summary>
     public async Task PrepareFolderAsync()
     {
         if (DeploymentFile.Exists(layout) || ServiceUnit.FindUser(service) is not { } user)
@@ -48,7 +48,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         }
 
         const string Script = """mkdir -p "$0" && chown --from=root "$1:" "$0/" && chmod 755 "$0/" """;
-        if (await RunAsync("sh", ["-c", Script, layout.Root, user], CancellationToken.None) != 0)
+        if (await RunProgramAsync("sh", ["-c", Script, layout.Root, user], CancellationToken.None) != 0)
         {
             throw new RefusalException($"{layout.Root} can't be prepared for the user {user}. The line above says why.");
         }
@@ -76,7 +76,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     {
         var isMachine = MachineList.Find(layout) is not null;
 
-        // A drill's copy starts at boot only if it has its own etcd, or if the service is already enabled.
+        // A copy that was restored for a drill starts at boot only with its own etcd, or if the service is enabled.
         var mustStartAtBoot = IsOfInit || isMachine || ClusterRestore.HasReplacedLostSite(layout);
         if (IsOfDryRun || (!mustStartAtBoot && ServiceUnit.Enabled(layout) is null))
         {
@@ -87,7 +87,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         var wasRunning = ServiceUnit.Running(layout) is not null;
 
         // Scripts that follow the manual of 0.10.0 write a drop-in into this folder, without creating it.
-        await RunAsync("install", ["--directory", $"/etc/systemd/system/{service}.service.d"], cancel);
+        await RunProgramAsync("install", ["--directory", $"/etc/systemd/system/{service}.service.d"], cancel);
         await SystemctlAsync(["enable", "--quiet", "--now", service], cancel);
         await AwaitServersAsync(cancel);
         Screen.Done($"the service {service} runs {layout.Root}, also after each start of this machine");
@@ -105,16 +105,16 @@ internal sealed class ServiceHandOver(Layout layout, string service)
 
         var cluster = DeploymentFile.Read(layout).Clusters[0];
         string[] backup = ["backup", "create", "--dir", layout.Root, "--cluster", cluster.Cluster, "--region", new RegionFiles(layout).RegionOf(cluster)];
-        var exitCode = await RunAsync(Environment.ProcessPath!, backup, cancel);
+        var exitCode = await RunProgramAsync(Environment.ProcessPath!, backup, cancel);
         if (exitCode != 0 || !isMachine)
         {
             return exitCode;
         }
 
-        return await RunAsync(Environment.ProcessPath!, ["machine", "invite", "--dir", layout.Root], cancel);
+        return await RunProgramAsync(Environment.ProcessPath!, ["machine", "invite", "--dir", layout.Root], cancel);
     }
 
-    // The service replaces the servers that a command has started. If the new ones don't come up, the status says why.
+    // Waits until the service has restarted the servers. A timeout is not an error: `status` shows the cause.
     private async Task AwaitServersAsync(CancellationToken cancel)
     {
         var serverNames = ListWantedServers();
@@ -130,10 +130,10 @@ internal sealed class ServiceHandOver(Layout layout, string service)
 
         async Task<bool> AreRunningAsync(string socket, string[] names) =>
             await SupervisorSocket.AskAsync(socket, SupervisorVerb.Report, cancel) is { } reports
-            && names.All(name => reports.Any(report => (report.Name, report.State) == (name, ChildState.Running)));
+            && names.All(name => reports.Any(report => report.Name == name && report.State == ChildState.Running));
     }
 
-    // Whether this machine's HSM reaches etcd again, which the service restarts as etcd's user. True if not listed.
+    // Whether this machine's HSM reaches etcd, which the service restarts. True if no list of machines has this one.
     private async Task<bool> HasStoreAsync(CancellationToken cancel)
     {
         var machines = MachineList.Find(layout);
@@ -154,7 +154,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
 
     private async Task SystemctlAsync(string[] arguments, CancellationToken cancel)
     {
-        if (await RunAsync("systemctl", arguments, cancel) != 0)
+        if (await RunProgramAsync("systemctl", arguments, cancel) != 0)
         {
             throw new RefusalException(
                 $"The cluster is set up, but `systemctl {string.Join(' ', arguments)}` failed. `journalctl -u {service}` may say why.",
@@ -163,6 +163,6 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         }
     }
 
-    private static Task<int> RunAsync(string program, string[] arguments, CancellationToken cancel) =>
+    private static Task<int> RunProgramAsync(string program, string[] arguments, CancellationToken cancel) =>
         ChildProcess.RunAsync(new ProcessStartInfo(program, arguments), cancel);
 }

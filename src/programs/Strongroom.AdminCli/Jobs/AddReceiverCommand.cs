@@ -61,9 +61,9 @@ internal static class AddReceiverCommand
     private static Task DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
         var run = JobCommands.Begin(parsed);
-        return JobCommands.RunApprovedAsync(parsed, run, TryAsync, cancel);
+        return JobCommands.RunApprovedAsync(parsed, run, DeleteReceiverAsync, cancel);
 
-        Task TryAsync()
+        Task DeleteReceiverAsync()
         {
             ReceiverJob.Delete(run, parsed.GetValue(Name)!);
             return Task.CompletedTask;

@@ -42,7 +42,7 @@ internal static class JobCommands
     public static JobRun Begin(ParseResult parsed, DeployedCluster? cluster = null) =>
         new(parsed.Layout(), cluster ?? parsed.FindCluster(), new TerminalHsmCommands(), Screen.Progress);
 
-    /// <summary>Runs a job whose request asks for no certificates, and obtains the approvals for it.</summary>
+    /// <summary>Runs a job with the admins' approval. Only for jobs that need no certificates from them.</summary>
     public static async Task RunApprovedAsync(ParseResult parsed, JobRun run, Func<Task> job, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);

@@ -38,7 +38,7 @@ internal static class RenewCertificatesCommand
             );
         }
 
-        // A large cluster needs several answers, but a pipe has the passphrase only once.
+        // AnswerAsync can run several times in a large cluster, but a pipe delivers the passphrase only once.
         byte[]? passphrase = null;
         try
         {

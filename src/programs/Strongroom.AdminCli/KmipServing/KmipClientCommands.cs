@@ -86,8 +86,9 @@ internal static class KmipClientCommands
 
     private static async Task RevokeAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
-        // OpenSSL prints fingerprints in upper case, with colons.
         var name = parsed.GetValue(Name);
+
+        // OpenSSL prints fingerprints in upper case, with colons.
         var fingerprint = parsed.GetValue(Fingerprint)?.Replace(":", "", StringComparison.Ordinal).ToLowerInvariant();
         await kms.CallJsonAsync("RevokeKmipClient", Members.Compact(new() { ["ClientName"] = name, ["Fingerprint"] = fingerprint }), cancel);
         var remaining = fingerprint is null ? [] : await kms.ListAsync("ListKmipClients", "Clients", [], cancel);

@@ -84,8 +84,7 @@ internal static class KmipCommand
         );
 
     /// <summary>Creates a subcommand that calls the KMS of DIR.</summary>
-    /// <param name="name">Its words after <c>kmip</c>.</param>
-    /// <param name="example">The options of its example.</param>
+    /// <remarks>The help shows the example as <c>strongroom kmip NAME EXAMPLE</c>.</remarks>
     public static Command Of(
         string name,
         string purpose,
@@ -99,14 +98,13 @@ internal static class KmipCommand
             $"strongroom kmip {name} {example}".TrimEnd(),
             async (parsed, cancel) =>
             {
-                var access = OwnKms.AccessOf(parsed.Layout());
-                using var kms = new KmsConnection(access);
+                using var kms = new KmsConnection(OwnKms.AccessOf(parsed.Layout()));
                 await run(parsed, kms, cancel);
             },
             [CommandLineOptions.Directory, .. options]
         );
 
-    public static Cell Time(JsonNode? seconds) => seconds is null ? "" : Cell.Time(DateTimeOffset.UnixEpoch.AddSeconds((double)seconds));
+    public static Cell Time(JsonNode? unixSeconds) => unixSeconds is null ? "" : Cell.Time(DateTimeOffset.UnixEpoch.AddSeconds((double)unixSeconds));
 
     private static async Task ServeAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
@@ -143,7 +141,7 @@ internal static class KmipCommand
             item.OptionalText("UniqueIdentifier") is { } importedId && importedId != item.Text("ObjectId") ? importedId : "",
         ];
 
-    // Clients choose the names, so they can contain control characters.
+    // Makes the names printable, because clients can put control characters into them.
     private static Cell Names(JsonObject item, string member)
     {
         var names = Cell.List(item.Texts(member));

@@ -28,7 +28,8 @@ internal static class KmsAccessCommand
     private static async Task RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var access = OwnKms.AccessOf(parsed.Layout());
-        var region = parsed.GetValue(Key)!.Split(':') is ["arn", _, "kms", var named, ..] && RegionName.IsValid(named) ? named : access.Region;
+        var keyParts = parsed.GetValue(Key)!.Split(':');
+        var region = keyParts is ["arn", _, "kms", var arnRegion, ..] && RegionName.IsValid(arnRegion) ? arnRegion : access.Region;
         using var kms = new KmsConnection(access with { Region = region });
         var report = await kms.CallJsonAsync("DescribeKeyAccess", new() { ["KeyId"] = parsed.GetValue(Key) }, cancel);
         var rows =

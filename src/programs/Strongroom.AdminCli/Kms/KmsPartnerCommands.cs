@@ -97,9 +97,9 @@ internal static class KmsPartnerCommands
     {
         var file = RequireNewFile(parsed);
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
-        var (address, until) = await admin.MakeKeyAddressAsync(cancel);
+        var (address, validUntil) = await admin.MakeKeyAddressAsync(cancel);
         Write(file, AddressLabel, address.Span);
-        Screen.Done($"{file} is valid until {until.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)}; it is not secret");
+        Screen.Done($"{file} is valid until {validUntil.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)}; it is not secret");
         Screen.Line($"This cluster signs with the key {Convert.ToHexStringLower((await admin.ListKeyPartnersAsync(cancel)).Own.Span)}.");
         Screen.Line("Next, in the other cluster:");
         Screen.Command($"strongroom kms partner create NAME --address-file {ShellWord.Quote(file)}");
@@ -169,7 +169,7 @@ internal static class KmsPartnerCommands
         return JsonNode.Parse(await kms.CallAsync(operation, input, cancel))!.AsObject();
     }
 
-    // Call this before the request. Otherwise an HSM could encrypt the key, and the result could not be written.
+    // Returns the value of --out. Call this first, so that no HSM encrypts a key that then can't be written.
     private static string RequireNewFile(ParseResult parsed) =>
         parsed.GetValue(NewFile) is { } file && !Path.Exists(file) ? file : throw new RefusalException($"{parsed.GetValue(NewFile)} is there already.");
 

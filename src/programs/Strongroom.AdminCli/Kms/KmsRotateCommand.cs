@@ -22,9 +22,9 @@ internal static class KmsRotateCommand
     {
         var isSchedule = RotationInterval.TryRead(parsed, out var days);
         var kms = new KmsFiles(parsed.Layout()).Require();
-        if (parsed.GetValue(ClusterCommand.Cluster) is { } named && named != kms.Cluster)
+        if (parsed.GetValue(ClusterCommand.Cluster) is { } namedCluster && namedCluster != kms.Cluster)
         {
-            throw new RefusalException($"The KMS makes its keys in {kms.Cluster}, not in {named}.", "Leave out --cluster.");
+            throw new RefusalException($"The KMS makes its keys in {kms.Cluster}, not in {namedCluster}.", "Leave out --cluster.");
         }
 
         using var approvals = new CommandApprovals(parsed) { ClusterId = kms.Cluster };

@@ -7,7 +7,7 @@ namespace Strongroom.AdminCli.Kms;
 /// <summary>Chooses the credentials with which a command calls the KMS of DIR.</summary>
 internal static class OwnKms
 {
-    /// <summary>Warns if the shell names other credentials, because the user then expects their permissions.</summary>
+    /// <summary>Returns the KMS's address and credentials. Warns if the shell's credentials are ignored.</summary>
     public static KmsAccess AccessOf(Layout layout)
     {
         if (EndpointEnvironment.FindIgnoredCredentials(layout, Environment.GetEnvironmentVariable) is { } variable)

@@ -114,7 +114,7 @@ internal static class VolumeCommand
         Results.Print(parsed, ["volume", "kind", "KMS key", "mounted at"], [row]);
     }
 
-    // A volume keeps its kind for its whole life.
+    // Warns if ext4 was chosen by default, because a volume's kind can't be changed later.
     internal static void WarnOfWeakDefault(string? kindOption, VolumeKind kind)
     {
         if (kindOption is null && kind == VolumeKind.Ext4)
@@ -149,7 +149,7 @@ internal static class VolumeCommand
             throw new RefusalException($"'{size}' is not a size. Write a whole number followed by K, M, G or T, e.g. 10G.");
         }
 
-        var unitBytes = 1024L << (10 * unitIndex);
+        var unitBytes = 1024L << (10 * unitIndex); // K is 2^10, M is 2^20, and so on
         return number * unitBytes;
     }
 }

@@ -29,9 +29,6 @@ internal static class ConfigCommand
         Console.Out.Write(configuration.OfHaproxy(bind));
     }
 
-    private static async Task ShowPrometheusAsync(ParseResult parsed, CancellationToken cancel)
-    {
-        var targets = await new PrometheusTargets(parsed.Layout()).ReadAsync(cancel);
-        Console.Out.Write(targets);
-    }
+    private static async Task ShowPrometheusAsync(ParseResult parsed, CancellationToken cancel) =>
+        Console.Out.Write(await new PrometheusTargets(parsed.Layout()).ReadAsync(cancel));
 }

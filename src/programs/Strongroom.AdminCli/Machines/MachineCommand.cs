@@ -96,9 +96,9 @@ internal static class MachineCommand
 
     public static async Task InviteAsync(Layout layout, TimeSpan validFor, CancellationToken cancel)
     {
-        var line = await new Invitation(layout, MachineList.Require(layout), TimeProvider.System).CreateAsync(validFor, cancel);
+        var joinCommand = await new Invitation(layout, MachineList.Require(layout), TimeProvider.System).CreateAsync(validFor, cancel);
         Screen.Line($"On each new machine, until {DateTimeOffset.UtcNow + validFor:u}:");
-        Screen.Command(line);
+        Screen.Command(joinCommand);
     }
 
     private static Task InviteAsync(ParseResult parsed, CancellationToken cancel) =>
@@ -154,12 +154,12 @@ internal static class MachineCommand
     private static async Task RecoverAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed);
-        await new MachineRecovery(parsed.Layout(), parsed.GetValue(Off) ?? [], new TerminalHsmCommands(), Ask, Screen.Progress, TimeProvider.System)
+        await new MachineRecovery(parsed.Layout(), parsed.GetValue(Off) ?? [], new TerminalHsmCommands(), AskAdmins, Screen.Progress, TimeProvider.System)
         {
             IgnoresNewerBackup = parsed.GetValue(IgnoreBackup),
             AdminOptions = CommandApprovals.Again(parsed),
         }.RunAsync(cancel);
 
-        WireAdminWord[] Ask() => approvals.AskAdmins("to accept the recovery");
+        WireAdminWord[] AskAdmins() => approvals.AskAdmins("to accept the recovery");
     }
 }

@@ -69,7 +69,7 @@ internal static class MigrateCommand
             .Select(count => $"{WordOf(count.Key, report.IsDryRun)}: {count.Value}");
         var summary = string.Join(", ", counts.Prepend($"objects: {report.Lines.Count}"));
         Screen.Note(report.IsDryRun ? $"{summary}. Nothing was changed." : summary);
-        var unfinished = report.Lines.Count(line => !line.Result.IsDone);
+        var unfinishedCount = report.Lines.Count(line => !line.Result.IsDone);
         if (!isComplete)
         {
             Screen.Warning("Do not delete the old keys: the migration has stopped early.");
@@ -80,9 +80,9 @@ internal static class MigrateCommand
                 "Do not delete the old keys: the migration found no objects. Check that you named the right source, and that its user can see the keys."
             );
         }
-        else if (unfinished > 0)
+        else if (unfinishedCount > 0)
         {
-            Screen.Warning($"Do not delete the old keys yet. Objects without a complete, verified copy: {unfinished}. Their details say why.");
+            Screen.Warning($"Do not delete the old keys yet. Objects without a complete, verified copy: {unfinishedCount}. Their details say why.");
         }
         else if (!report.IsDryRun)
         {

@@ -3,7 +3,6 @@ using Strongroom.Migration.Tokens;
 
 namespace Strongroom.AdminCli.Migration;
 
-/// <summary><c>strongroom migrate files</c>.</summary>
 internal static class MigrateFilesCommand
 {
     private static readonly Argument<string[]> Paths = new("FILE") { Description = "files with keys or certificates", Arity = ArgumentArity.OneOrMore };

@@ -4,7 +4,6 @@ using Strongroom.Migration.KmsKeys;
 
 namespace Strongroom.AdminCli.Migration;
 
-/// <summary><c>strongroom migrate kms</c>.</summary>
 internal static class MigrateKmsCommand
 {
     private const string Prefix = "OTHER_";
@@ -34,8 +33,8 @@ internal static class MigrateKmsCommand
     {
         var strongroom = KmsAccess.Read(Environment.GetEnvironmentVariable);
         var other = OtherAccess();
-        var isSameRegion = strongroom.Endpoint == other.Endpoint && strongroom.Region == other.Region;
-        if (isSameRegion && strongroom.AccessKeyId == other.AccessKeyId)
+        var isSameKms = strongroom.Endpoint == other.Endpoint && strongroom.Region == other.Region;
+        if (isSameKms && strongroom.AccessKeyId == other.AccessKeyId)
         {
             throw new RefusalException($"{Prefix}AWS_ENDPOINT_URL and AWS_ENDPOINT_URL name the same KMS and region.");
         }

@@ -3,7 +3,6 @@ using Strongroom.Migration;
 
 namespace Strongroom.AdminCli.Migration;
 
-/// <summary><c>strongroom migrate local-kms</c>.</summary>
 internal static class MigrateLocalKmsCommand
 {
     private static readonly Argument<string> Seed = new("FILE") { Description = "the seed file, YAML" };

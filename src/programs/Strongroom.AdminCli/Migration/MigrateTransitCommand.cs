@@ -19,10 +19,10 @@ internal static class MigrateTransitCommand
     // A signal must not end the process at once, because the migration has to delete its temporary key in Vault.
     private static async Task RunAsync(ParseResult parsed, MigrationReport report, CancellationToken cancel)
     {
-        var mount = parsed.GetValue(Mount)!;
         using var stop = new StopSignals(cancel);
         try
         {
+            var mount = parsed.GetValue(Mount)!;
             await Migrations.FromVaultAsync(mount, Environment.GetEnvironmentVariable, report, stop.Token);
         }
         catch (OperationCanceledException cause) when (stop.Token.IsCancellationRequested)

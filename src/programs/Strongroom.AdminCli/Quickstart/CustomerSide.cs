@@ -24,8 +24,8 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
         foreach (var (root, hardware) in ((string, string)[])[("owner", "Owner"), ("manufacturer", "Manufacturer")])
         {
             new CustomerFolder(layout).CopyRootCertificate(root);
-            var verify = $"openssl verify -CAfile {root}-root.crt -untrusted {name}_{hardware}HardwareCertificate.crt {name}_HsmCertificate.crt";
-            var verdict = await RunAsync(verify);
+            var verifyCommand = $"openssl verify -CAfile {root}-root.crt -untrusted {name}_{hardware}HardwareCertificate.crt {name}_HsmCertificate.crt";
+            var verdict = await RunAsync(verifyCommand);
             Screen.Line($"    {verdict.Trim()}");
         }
 

@@ -16,7 +16,6 @@ internal sealed class FirstEncryption(Layout layout)
     {
         Screen.Line();
         Screen.Heading("The unmodified AWS CLI encrypts with a KMS key");
-        var wrapper = Path.Combine(layout.Programs, "aws");
         if (!IsInstalled())
         {
             Screen.Warning(
@@ -50,11 +49,12 @@ internal sealed class FirstEncryption(Layout layout)
         async Task<string> AwsAsync(string command)
         {
             Screen.Command($"aws {command}");
+            var wrapper = Path.Combine(layout.Programs, "aws");
             return await Tool.RunAsync(_files.Folder, command, environment, cancel, program: wrapper);
         }
     }
 
-    // If the KMS does not serve in time, the AWS CLI's error names the cause.
+    // A timeout is not an error here, because the AWS CLI then fails and names the cause.
     private async Task WaitForKmsAsync(CancellationToken cancel)
     {
         var reader = new StatusReader(layout);
@@ -65,7 +65,7 @@ internal sealed class FirstEncryption(Layout layout)
         }
     }
 
-    // Whether the real AWS CLI is on PATH. A deployment's wrapper script (below its strongroom.json) does not count.
+    // Searches PATH, but skips the wrapper script of a deployment, which has strongroom.json in its parent folder.
     private static bool IsInstalled() =>
         (Environment.GetEnvironmentVariable("PATH") ?? "")
             .Split(':')

@@ -15,12 +15,9 @@ internal static class QuickstartCommand
 {
     public const string Name = "quickstart";
 
-    private static readonly Option<string> Mode = new Option<string>("--mode")
-    {
-        Description = "the cluster's mode, which can't be changed later: NON_FIPS or FIPS",
-        HelpName = "MODE",
-        DefaultValueFactory = _ => "NON_FIPS",
-    }.AcceptOnlyFromAmong("NON_FIPS", "FIPS");
+    private static readonly Option<string> Mode = NewOption
+        .WithDefault("--mode", "the cluster's mode, which can't be changed later: NON_FIPS or FIPS", "MODE", "NON_FIPS")
+        .AcceptOnlyFromAmong("NON_FIPS", "FIPS");
 
     private static readonly Option<int> Hsms = NewOption.WithDefault(
         "--hsms",

@@ -78,7 +78,7 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
         return cluster;
     }
 
-    // Later HSMs get null, which means the same root of trust as the first one.
+    // The first HSM's root of trust is a file. For later HSMs, null means the same as for the first one.
     public override NewHsm ChooseHsm(DeployedCluster cluster, int index) => new(index == 0 ? RootsOfTrust.InFile : null, "a", Layout.Ceremony);
 
     // Waits only for the first HSM. The others start with it, and the first signature does not need them.
@@ -102,7 +102,7 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
         return _customer.ReadPassword(user);
     }
 
-    // An existing deployment gets no console that its owner has not asked for.
+    // Also enables the web console, but only with a new endpoint: an existing deployment gets none unasked.
     public override void CreateEndpoint()
     {
         var console = new ConsoleFiles(Layout);
@@ -137,9 +137,10 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
 
     private void RequireSameStore()
     {
-        if (DeploymentFile.Read(Layout).Clusters is [var cluster, ..] && wantsEtcd is { } etcd && etcd != new ClusterStore(Layout, cluster).IsEtcd)
+        var cluster = DeploymentFile.Read(Layout).Clusters.FirstOrDefault();
+        if (cluster is not null && wantsEtcd is not null && wantsEtcd != new ClusterStore(Layout, cluster).IsEtcd)
         {
-            var place = etcd ? "in SQLite, not in etcd" : "in etcd, not in SQLite";
+            var place = wantsEtcd.Value ? "in SQLite, not in etcd" : "in etcd, not in SQLite";
             throw new RefusalException(
                 $"{cluster.Cluster} in {Layout.Root} has its records {place}, and keeps them there.",
                 "Leave --store out, or choose another --dir."

@@ -6,11 +6,9 @@ namespace Strongroom.AdminCli.Quickstart;
 /// <summary>Runs a program, and shows the command as a person would type it.</summary>
 internal static class Tool
 {
-    // Only a program that hangs takes this long, and it must not block quickstart forever. The programs usually need a
-    // second, but many times as long on a busy machine.
+    // Keeps a hung program from blocking quickstart. One second is usual, but a busy machine needs far longer.
     private static readonly TimeSpan Within = TimeSpan.FromMinutes(5);
 
-    /// <summary>Shows a command, and then calls <see cref="RunAsync"/>.</summary>
     public static async Task<string> ShowAsync(string folder, string command, IReadOnlyDictionary<string, string> environment, CancellationToken cancel)
     {
         Screen.Command(command);

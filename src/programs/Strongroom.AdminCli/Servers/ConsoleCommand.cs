@@ -46,8 +46,7 @@ internal static class ConsoleCommand
             User,
             CommandLineOptions.Json
         );
-        const string RunPurpose = "Run the console. The supervisor starts this.";
-        var run = DeploymentCommand.Create("run", RunPurpose, "strongroom console run --dir .strongroom", RunAsync);
+        var run = DeploymentCommand.Create("run", "Run the console. The supervisor starts this.", "strongroom console run --dir .strongroom", RunAsync);
         run.Hidden = true;
         return ExampleHelp.Group(
             "console",
@@ -105,12 +104,12 @@ internal static class ConsoleCommand
             Key = NewValue(Key, old.Key, Path.GetFullPath),
         };
 
-        string? NewValue(Option<string?> option, string? before, Func<string, string> read) =>
+        string? NewValue(Option<string?> option, string? oldValue, Func<string, string> convert) =>
             parsed.GetValue(option) switch
             {
-                null => before,
+                null => oldValue,
                 "" => null, // removes the setting
-                var value => read(value),
+                var value => convert(value),
             };
     }
 
@@ -118,13 +117,13 @@ internal static class ConsoleCommand
     {
         using var stop = new CancellationTokenSource();
         using var terminate = TerminalSession.CancelOn(PosixSignal.SIGTERM, stop);
-        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
-        using var factory = ProcessLog.Create();
+        using var ignoreHangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
+        using var loggers = ProcessLog.Create();
         var layout = parsed.Layout();
         ServiceHost.ServersFips.Follow(layout, stop.Cancel, stop.Token);
         if (ServeCommand.FindServersUser(layout) is null)
         {
-            await new ConsoleServer(layout, factory, TimeProvider.System).RunAsync(stop.Token);
+            await new ConsoleServer(layout, loggers, TimeProvider.System).RunAsync(stop.Token);
         }
         else
         {

@@ -1,5 +1,6 @@
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;
 
 namespace Strongroom.AdminCli.Servers;
@@ -33,7 +34,7 @@ internal static class CorsCommand
     private static void Set(ParseResult parsed)
     {
         var layout = parsed.Layout();
-        _ = new EndpointFiles(layout).Read() ?? throw EndpointFiles.Missing(layout);
+        _ = ReadEndpoint(layout); // Refuses a deployment without an endpoint.
         string[] origins = [.. (parsed.GetValue(Origins) ?? []).Select(ParseOrigin)];
         var hasOrigins = origins is not [];
         if (hasOrigins == parsed.GetValue(None)) // both or neither
@@ -45,11 +46,10 @@ internal static class CorsCommand
         List(parsed);
     }
 
-    private static void List(ParseResult parsed)
-    {
-        var origins = (new EndpointFiles(parsed.Layout()).Read() ?? throw EndpointFiles.Missing(parsed.Layout())).AllOrigins;
-        Results.PrintList(parsed, origins, "Web pages that may call the endpoint", "No web page may call the endpoint.");
-    }
+    private static void List(ParseResult parsed) =>
+        Results.PrintList(parsed, ReadEndpoint(parsed.Layout()).AllOrigins, "Web pages that may call the endpoint", "No web page may call the endpoint.");
+
+    private static EndpointRecord ReadEndpoint(Layout layout) => new EndpointFiles(layout).Read() ?? throw EndpointFiles.Missing(layout);
 
     private static string ParseOrigin(string origin) =>
         WebOrigins.Parse(origin)

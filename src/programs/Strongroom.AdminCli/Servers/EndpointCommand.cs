@@ -87,14 +87,13 @@ internal static class EndpointCommand
 
     private static async Task CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var layout = parsed.Layout();
         var address = parsed.GetValue(Address);
         var port = parsed.GetValue(Port);
         var region = parsed.GetValue(Region)!;
         var names = parsed.GetValue(Names) ?? [];
         await Changes(parsed).CreateAsync(address, port, region, parsed.GetValue(PlainHttp), names, cancel);
         Screen.Line("Next:");
-        Screen.Command($". {Deployment.ShellWord.Quote(layout.EnvironmentFile)}");
+        Screen.Command($". {Deployment.ShellWord.Quote(parsed.Layout().EnvironmentFile)}");
         Screen.Command("aws sts get-caller-identity");
     }
 

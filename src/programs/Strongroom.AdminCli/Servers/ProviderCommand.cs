@@ -74,7 +74,7 @@ internal static class ProviderCommand
 
     internal static ProviderSettings Read(ParseResult parsed)
     {
-        if (parsed.GetValue(ClientId) is not { } client || parsed.GetValue(Roles) is not [_, ..] roles)
+        if (parsed.GetValue(ClientId) is not { } clientId || parsed.GetValue(Roles) is not [_, ..] roles)
         {
             throw new RefusalException("Give --client-id and at least one --group-role.");
         }
@@ -82,17 +82,17 @@ internal static class ProviderCommand
         var issuer = parsed.GetValue(Issuer)!;
         var record = IamCommand.ReadRecord(parsed);
         var account = record.Account(parsed.GetValue(IamCommand.Account));
-        return new ProviderSettings(issuer, client, parsed.GetValue(Claim)!, parsed.GetValue(Scopes)!, [.. roles.Select(Map)])
+        return new ProviderSettings(issuer, clientId, parsed.GetValue(Claim)!, parsed.GetValue(Scopes)!, [.. roles.Select(ToGroupRole)])
         {
             NameClaim = parsed.GetValue(NameClaim),
             ClientSecret = parsed.GetValue(SecretFile) is { } file ? RepeatedInput.Read("secret", file, ReadSecret) : null,
             Authorities = parsed.GetValue(Authority) is { } authority ? RepeatedInput.Read("authorities", authority, ReadAuthorities) : null,
         };
 
-        GroupRole Map(string pair) => ParseGroupRole(pair, role => record.FindRole(account, role).Id);
+        GroupRole ToGroupRole(string pair) => ParseGroupRole(pair, role => record.FindRole(account, role).Id);
     }
 
-    // Groups from a directory may contain =.
+    // Splits GROUP=ROLE at the last "=", because the name of an LDAP group can contain "=".
     internal static GroupRole ParseGroupRole(string pair, Func<string, string> findRoleId)
     {
         var separator = pair.LastIndexOf('=');

@@ -91,7 +91,7 @@ internal static class VaultCommand
             CreateReleasedList()
         );
 
-    // Scripts of earlier releases read this output, which no single command of the help has.
+    // Creates the hidden command `vault list`. Scripts for earlier releases read its combined output.
     private static Command CreateReleasedList()
     {
         const string Purpose = "List the URL, tokens and secrets. Prefer `vault token list` and `vault secret list`.";
@@ -114,8 +114,7 @@ internal static class VaultCommand
     private static void CreateToken(ParseResult parsed)
     {
         var user = IamCommand.FindUser(parsed, parsed.GetValue(User)!);
-        var name = parsed.GetValue(Name)!;
-        Results.Print(parsed, "token", Setup(parsed).CreateToken(user.Id, name));
+        Results.Print(parsed, "token", Setup(parsed).CreateToken(user.Id, parsed.GetValue(Name)!));
     }
 
     private static void DeleteToken(ParseResult parsed)
@@ -150,7 +149,7 @@ internal static class VaultCommand
         var id = parsed.GetValue(Id)!;
         var newMount = parsed.GetValue(NewMount) ?? mount;
         var newId = parsed.GetValue(NewId) ?? id;
-        if ((newMount, newId) == (mount, id))
+        if (newMount == mount && newId == id)
         {
             throw new RefusalException("Nothing would change: give another --new-mount, --new-id or both.");
         }
@@ -211,7 +210,7 @@ internal static class VaultCommand
     }
 
     // Names the secret's machine only if several machines have different data keys at this path.
-    internal static string StateOf(VaultSecret secret, VaultSecret[] all)
+    internal static string StateOf(VaultSecret secret, VaultSecret[] allSecrets)
     {
         if (secret.Mount == VaultSecret.RetiredMount)
         {
@@ -223,7 +222,7 @@ internal static class VaultCommand
             return "not read yet";
         }
 
-        return VaultSecret.AreDifferent(all.Where(other => other.Path == secret.Path)) ? $"in use by the tokens of machine {secret.Machine}" : "in use";
+        return VaultSecret.AreDifferent(allSecrets.Where(other => other.Path == secret.Path)) ? $"in use by the tokens of machine {secret.Machine}" : "in use";
     }
 
     private static VaultSetup Setup(ParseResult parsed) => new(parsed.Layout(), TimeProvider.System);

@@ -229,9 +229,9 @@ internal static class XksCommand
     }
 
     // AWS's console accepts this JSON. Its members are also parameters of `aws kms create-custom-key-store`.
-    private static void Show(string path, XksCredential given)
+    private static void Show(string path, XksCredential credential)
     {
-        var pair = new JsonObject { ["AccessKeyId"] = given.AccessKeyId, ["RawSecretAccessKey"] = given.Secret };
+        var pair = new JsonObject { ["AccessKeyId"] = credential.AccessKeyId, ["RawSecretAccessKey"] = credential.Secret };
         Results.Print(new JsonObject { ["XksProxyUriPath"] = path, ["XksProxyAuthenticationCredential"] = pair });
     }
 

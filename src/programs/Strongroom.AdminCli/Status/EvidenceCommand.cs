@@ -75,12 +75,12 @@ internal static class EvidenceCommand
             exitCode = await WriteAsync(parsed, layout: null, cluster, () => Actor.LoginAsync(parsed, client, cancel), cancel);
     }
 
-    // The layout is null if a bundle names the cluster, because this computer then need not have the deployment.
+    // Writes the evidence folder and returns the exit code. The layout is null if a bundle names the cluster.
     private static async Task<int> WriteAsync(ParseResult parsed, Layout? layout, string cluster, Func<Task<HsmClient>> logIn, CancellationToken cancel)
     {
         var rulesFile = parsed.GetValue(Rules);
         var deploymentRules = layout is not null && rulesFile is null ? KeyRuleFile.Read(layout) : null;
-        var bundle = parsed.GetValue(BundleFile) is { } named && !BundleOptions.HasOtherAddress(parsed) ? Bundle.Read(named) : null;
+        var bundle = parsed.GetValue(BundleFile) is { } bundleFile && !BundleOptions.HasOtherAddress(parsed) ? Bundle.Read(bundleFile) : null;
         var collector = new EvidenceCollector(layout, cluster, TimeProvider.System)
         {
             Health = layout is null ? null : DeploymentHealth.ReaderOf(layout),
@@ -108,9 +108,8 @@ internal static class EvidenceCommand
         );
         foreach (var gap in report.Gaps)
         {
-            // Some of these texts come from the cluster's machines, so they must not control the terminal.
-            var printable = string.Concat(gap.Select(letter => char.IsControl(letter) ? ' ' : letter));
-            Screen.Warning($"Incomplete: {printable}");
+            // Some of these texts come from other machines.
+            Screen.Warning($"Incomplete: {ShowCommands.WithoutControls(gap)}");
         }
 
         var written = $"wrote the evidence of {report.Cluster} from {report.Period} to {folder}";

@@ -21,17 +21,18 @@ internal static class FindingText
     /// <summary>Returns a paragraph for each kind and remedy: a line for each finding, and then the remedy.</summary>
     public static IEnumerable<(FindingKind Kind, string Text)> Format(IEnumerable<Finding> findings) =>
         from finding in findings
-        group $"{finding.Kind.SeverityName} [{finding.Kind.Code}] {WithFullStop(finding.Text.TrimEnd('.'))}" by (finding.Kind, finding.Remedy) into causes
-        select (causes.Key.Kind, string.Join('\n', [.. causes, .. causes.Key.Remedy!.Split('\n').Select(Indent)]));
+        let line = $"{finding.Kind.SeverityName} [{finding.Kind.Code}] {WithFullStop(finding.Text.TrimEnd('.'))}"
+        group line by (finding.Kind, finding.Remedy) into causes
+        let remedyLines = causes.Key.Remedy!.Split('\n').Select(Indent)
+        select (causes.Key.Kind, string.Join('\n', causes.Concat(remedyLines)));
 
     // Adds no full stop if the text ends with a command, because people copy a command up to the end of its line.
     private static string WithFullStop(string cause) => cause.Split(". ")[^1].Contains(": strongroom ", StringComparison.Ordinal) ? cause : $"{cause}.";
 
     private static string Indent(string line)
     {
-        var isCommand = Array.Exists([ShellWord.Quote(OwnCommand.Program), "systemctl", "kill", "rm"], program =>
-            line.StartsWith($"{program} ", StringComparison.Ordinal)
-        );
+        string[] programs = [ShellWord.Quote(OwnCommand.Program), "systemctl", "kill", "rm"];
+        var isCommand = programs.Any(program => line.StartsWith($"{program} ", StringComparison.Ordinal));
         return isCommand ? $"  $ {line}" : $"  {line}";
     }
 }

@@ -10,18 +10,18 @@ internal static class MachineTable
 
     public static void Show(DeploymentStatus status)
     {
-        if (status.Machines is { Machines: not [] } all)
+        if (status.Machines is { Machines: not [] } overview)
         {
             Screen.Line();
-            Screen.Table(Headings, all.Machines, RowOf);
+            Screen.Table(Headings, overview.Machines, RowOf);
             Screen.Line(
-                all.OffSiteBackup is { } made
-                    ? $"The newest off-site backup is {StatusTables.Duration((DateTimeOffset.UtcNow - made).Duration())} old."
+                overview.OffSiteBackup is { } backupTime
+                    ? $"The newest off-site backup is {StatusTables.Duration((DateTimeOffset.UtcNow - backupTime).Duration())} old."
                     : "No machine knows of an off-site backup."
             );
             if (status.Forks is [])
             {
-                Screen.Line(all.Summary);
+                Screen.Line(overview.Summary);
             }
         }
     }

@@ -56,7 +56,7 @@ internal static class StatusTables
         if (status.Endpoint is { } endpoint)
         {
             var location = endpoint.Url.Length > 0 ? $"{endpoint.Url}, region {endpoint.Region}; " : "";
-            var fault = endpoint.IsServing ? "" : NotServing(ChildReport.EndpointName, endpoint.Cause);
+            var fault = endpoint.IsServing ? "" : DescribeOutage(ChildReport.EndpointName, endpoint.Cause);
             Screen.Line($"AWS endpoint: {location}{fault}".TrimEnd(' ', ';'));
         }
 
@@ -65,16 +65,16 @@ internal static class StatusTables
             // A serving KMS reports "NUMBER OF KEYS; ADVICE". Insert the cluster before the advice.
             var parts = kms.Text.Split("; ", 2);
             parts[0] += $" in the HSMs of {kms.Cluster}";
-            var kmsState = kms.IsServing ? string.Join("; ", parts) : NotServing(ChildReport.KmsName, kms.Text);
+            var kmsState = kms.IsServing ? string.Join("; ", parts) : DescribeOutage(ChildReport.KmsName, kms.Text);
             Screen.Line($"KMS: {kmsState}");
         }
 
         foreach (var server in status.Servers)
         {
-            Screen.Line(server.IsServing ? server.Text : $"{server.Name}: {NotServing(server.Name, server.Text)}");
+            Screen.Line(server.IsServing ? server.Text : $"{server.Name}: {DescribeOutage(server.Name, server.Text)}");
         }
 
-        string NotServing(string name, string cause)
+        string DescribeOutage(string name, string cause)
         {
             if (findings.Of(FindingKind.ServersSilent).Any())
             {
@@ -98,7 +98,7 @@ internal static class StatusTables
 
     private static string UptimeOf(HsmStatus hsm) => IfAnswered(hsm, Duration(TimeSpan.FromSeconds(hsm.UptimeSeconds)));
 
-    // Only the HSM itself knows these values. Without its answer, the status has zeros in their place.
+    // An HSM that has not answered has no version, and its values are zeros that must not be shown.
     private static string IfAnswered(HsmStatus hsm, string value) => hsm.Report.Version is null ? "-" : value;
 
     private static Cell[] EtcdRow(EtcdStatus member) =>

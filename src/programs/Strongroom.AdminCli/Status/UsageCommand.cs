@@ -74,7 +74,7 @@ internal static class UsageCommand
         }
 
         string[] headings = prices is null ? Headings : [.. Headings, prices.Currency];
-        string[][] lines = [.. rows.Select(row => Line(row))];
+        string[][] lines = [.. rows.Select(Line)];
         if (parsed.GetValue(Csv))
         {
             Screen.Line(string.Join('\n', lines.Prepend(headings).Select(line => string.Join(',', line))));

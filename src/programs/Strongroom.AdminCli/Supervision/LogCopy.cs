@@ -27,7 +27,7 @@ internal sealed class LogCopy(TextWriter output, string path, bool isJournal) : 
 
     public override void Write(char value) => Write(value.ToString());
 
-    // The logger writes each line with one call.
+    // The logger writes each line with one call, so a value longer than one character gets the journal's prefix.
     public override void Write(string? value)
     {
         output.Write(isJournal && value is { Length: > 1 } ? JournalPriority.PrefixOf(value) + value : value);

@@ -33,7 +33,7 @@ internal static class PrepareEtcdCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        // Process 1 ignores signals that have no handler.
+        // This is the container's process 1, so SIGTERM would be ignored without a handler.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         using var terminate = TerminalSession.CancelOn(PosixSignal.SIGTERM, stop);
         var folder = parsed.GetValue(Certificates)!;

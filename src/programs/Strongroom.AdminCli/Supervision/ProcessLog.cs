@@ -10,8 +10,7 @@ internal static class ProcessLog
     public static ILoggerFactory Create(bool isJournal = false) =>
         LoggerFactory.Create(logging =>
         {
-            // The web server's own log of requests is switched off, because preparing it takes much time even if nothing is shown. If a web server
-            // can't start, the code that started it logs the reason.
+            // ASP.NET's request log is slow even if nothing is shown. Our own code logs why a web server can't start.
             logging
                 .AddFilter("Microsoft", LogLevel.Warning)
                 .AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None)

@@ -9,12 +9,13 @@ internal static class RootSteps
     /// <summary>Runs systemctl for a request. Returns false if no service is installed, or systemctl fails.</summary>
     public static async Task<bool> RunAsync(Layout layout, RootRequest request)
     {
-        string[]? arguments = (request, ServiceUnit.Installed(layout)) switch
+        var service = ServiceUnit.Installed(layout);
+        string[]? arguments = request switch
         {
-            (_, null) => null,
-            (RootRequest.StartService, var service) => ["start", service],
-            (RootRequest.RestartServers, _) => ["try-restart", LauncherUnit.OfServers(layout).NameIn(layout)],
-            (RootRequest.RestartEtcd, _) => ["try-restart", LauncherUnit.OfEtcd(layout).NameIn(layout)],
+            _ when service is null => null,
+            RootRequest.StartService => ["start", service],
+            RootRequest.RestartServers => ["try-restart", LauncherUnit.OfServers(layout).NameIn(layout)],
+            RootRequest.RestartEtcd => ["try-restart", LauncherUnit.OfEtcd(layout).NameIn(layout)],
             _ => null,
         };
         if (arguments is null || await ChildProcess.RunAsync(new ProcessStartInfo("systemctl", arguments), CancellationToken.None) != 0)

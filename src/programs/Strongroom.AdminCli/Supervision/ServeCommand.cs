@@ -35,7 +35,7 @@ internal static class ServeCommand
         return serve;
     }
 
-    /// <summary>Returns null if the servers run as DIR's owner.</summary>
+    /// <summary>Returns the id of the servers' Unix user, or null if they run as DIR's owner.</summary>
     public static uint? FindServersUser(Layout layout) => ServersUser.Find(layout, Environment.GetEnvironmentVariable(ServersUser.Variable));
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -75,18 +75,19 @@ internal static class ServeCommand
             "launcher" => new Launcher(layout, LauncherUnit.OfServers(layout), loggers.CreateLogger("launcher")).RunAsync(stop.Token),
             "servers" => ServersProcess.RunLaunchedAsync(layout, loggers, time, stop.Token),
             "console" => new ConsoleServer(layout, loggers, time).RunAsync(stop.Token),
-            _ when FindServersUser(layout) is { } user => RunControlPlaneAsync(user),
+            _ when FindServersUser(layout) is { } user => ServersProcess.RunControlPlaneAsync(
+                layout,
+                user,
+                Console.OpenStandardOutput(),
+                loggers,
+                time,
+                stop.Token
+            ),
             _ => ServersProcess.RunAsync(layout, loggers, time, stop.Token),
         };
         await running;
 
-        // If a launched program has ended by itself, its own last line says why.
+        // Ending without a request to stop is a failure. The program that ended has already logged the cause.
         return stop.IsCancellationRequested ? 0 : 1;
-
-        Task RunControlPlaneAsync(uint serversUser)
-        {
-            var output = Console.OpenStandardOutput();
-            return ServersProcess.RunControlPlaneAsync(layout, serversUser, output, loggers, time, stop.Token);
-        }
     }
 }

@@ -36,7 +36,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     // The result of each HSM's last attempt that has ended.
     private readonly ConcurrentDictionary<string, (int ExitCode, string Cause)> _results = new();
 
-    // Replaced as a whole.
+    // Replaced as a whole, so that other threads can read it without a lock.
     private volatile Dictionary<string, string?> _faults = [];
 
     /// <summary>Returns why the stored passphrase does not unseal an HSM. Null if nothing has failed. Thread-safe.</summary>
@@ -119,30 +119,30 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         }
     }
 
-    // Does not await the attempts: one can wait for the TPM or the store, and the other HSMs must not wait for it.
+    // Starts to unseal each HSM that needs it. Does not wait: one HSM's TPM or store must not delay the others.
     private void StartAttempts(IEnumerable<HsmStatus> hsms, string passphraseFile, CancellationToken cancel)
     {
         foreach (var hsm in hsms.Where(MayTry))
         {
-            var root = RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id));
-            var last = _attempts.GetValueOrDefault(hsm.Hsm);
-            if (!NeedsAttempt(hsm, hasNewRoot: root != last?.RootVersion, _results.GetValueOrDefault(hsm.Hsm).ExitCode))
+            var rootVersion = RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id));
+            var previous = _attempts.GetValueOrDefault(hsm.Hsm);
+            if (!NeedsAttempt(hsm, hasNewRoot: rootVersion != previous?.RootVersion, _results.GetValueOrDefault(hsm.Hsm).ExitCode))
             {
                 continue;
             }
 
             // The pause grows fourfold with each further attempt at the same HSM process.
-            var pause = last is not null && last.Pid == hsm.Pid ? last.Pause.Next.Next : FirstPause;
+            var pause = previous is not null && previous.Pid == hsm.Pid ? previous.Pause.Next.Next : FirstPause;
             var unsealed = UnsealAsync(hsm, passphraseFile, cancel);
-            _attempts[hsm.Hsm] = new Attempt(unsealed, hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm)) { RootVersion = root };
+            _attempts[hsm.Hsm] = new Attempt(unsealed, hsm.Pid, pause, Environment.TickCount64, WasRefused(hsm)) { RootVersion = rootVersion };
         }
     }
 
-    // An active HSM is tried too. Otherwise only its next start would show that the stored passphrase is outdated.
+    // Whether to try the stored passphrase. An active HSM is tried too, to find an outdated one before the next start.
     internal static bool NeedsAttempt(HsmStatus hsm, bool hasNewRoot, int lastExitCode)
     {
-        var isInDoubt = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) && (hasNewRoot || lastExitCode == WrongPassphrase);
-        return hsm.State == HsmRunState.Sealed || (hsm.State == HsmRunState.Active && isInDoubt);
+        var mayBeOutdated = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) && (hasNewRoot || lastExitCode == WrongPassphrase);
+        return hsm.State == HsmRunState.Sealed || (hsm.State == HsmRunState.Active && mayBeOutdated);
     }
 
     // Whether a failed attempt to unseal still counts: always for a wrong passphrase, otherwise only while sealed.
@@ -171,6 +171,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
             _ => $"{hsm.Hsm} is {hsm.State.ToText()}",
         };
 
+    // Returns false if the attempt counts as a fault.
     private async Task<bool> UnsealAsync(HsmStatus hsm, string file, CancellationToken cancel)
     {
         var start = TerminalHsmCommands.FromFile(["unseal", "--detailed-exit-code", "--state", layout.Hsm(hsm.Id)], file);

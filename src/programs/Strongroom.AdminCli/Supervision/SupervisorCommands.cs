@@ -98,22 +98,21 @@ internal static class SupervisorCommands
         return areServersDown || status.Hsms.Any(hsm => hsm.State is HsmRunState.Down or HsmRunState.Failed) ? 1 : 0;
     }
 
-    // Returns the full status if all HSMs serve, or if it shows that a sealed HSM lacks the majority for unsealing.
-    // Otherwise returns the given one, because the other findings of the full status are normal while an HSM is sealed.
-    private static async Task<DeploymentStatus> ChooseStatusAsync(Layout layout, DeploymentStatus started, CancellationToken cancel)
+    // Chooses the status that `up` prints. While an HSM is sealed, the full status has findings that are normal then.
+    // So it is used only if all HSMs serve, or if it shows that the majority for unsealing is missing.
+    private static async Task<DeploymentStatus> ChooseStatusAsync(Layout layout, DeploymentStatus statusAfterStart, CancellationToken cancel)
     {
-        if (!started.IsServing && started.Hsms.All(hsm => hsm.State != HsmRunState.Sealed))
+        if (!statusAfterStart.IsServing && statusAfterStart.Hsms.All(hsm => hsm.State != HsmRunState.Sealed))
         {
-            return started;
+            return statusAfterStart;
         }
 
         var reader = DeploymentHealth.ReaderOf(layout);
         var fullStatus = await reader.ReadStatusAsync(cancel);
-        return started.IsServing || reader.AddFiles(fullStatus).Diagnose().Of(FindingKind.NoMajority).Any() ? fullStatus : started;
+        return statusAfterStart.IsServing || reader.AddFiles(fullStatus).Diagnose().Of(FindingKind.NoMajority).Any() ? fullStatus : statusAfterStart;
     }
 
-    // Quickstart deployments of older releases have no endpoint, so create one. If the endpoint's files are damaged, the HSMs are
-    // started anyway, and the status shows the error.
+    // Quickstart deployments of older releases have no endpoint. A failure only warns, so that the HSMs still start.
     internal static void CreateEndpoint(Layout layout)
     {
         try
@@ -207,11 +206,11 @@ internal static class SupervisorCommands
             PrintedLogs.OfProcess = new(Console.OpenStandardOutput(), isJournal: true);
         }
 
-        using var copy = LogCopy.Begin(layout.SupervisorLog, systemd.PrintsToJournal);
-        using var factory = ProcessLog.Create();
-        var service = new ServiceStart(layout, systemd, factory.CreateLogger("service"));
+        using var logCopy = LogCopy.Begin(layout.SupervisorLog, systemd.PrintsToJournal);
+        using var loggers = ProcessLog.Create();
+        var service = new ServiceStart(layout, systemd, loggers.CreateLogger("service"));
         var unitsAtStart = ServiceUnit.ReadOwnUnits();
-        var supervisor = new Supervisor(layout, TimeProvider.System, factory.CreateLogger("supervisor"), stop =>
+        var supervisor = new Supervisor(layout, TimeProvider.System, loggers.CreateLogger("supervisor"), stop =>
             Task.WhenAll(service.RunAsync(stop), BackupTest.CleanUpAsync(layout, TimeProvider.System, stop))
         )
         {
@@ -254,7 +253,8 @@ internal static class SupervisorCommands
     {
         if (ServiceUnit.ReadOwnUnits() == unitsAtStart)
         {
-            throw new RefusalException(RenewedProcess.Run("supervise", "--dir", layout.Root));
+            var failure = RenewedProcess.Run("supervise", "--dir", layout.Root); // returns only if exec fails
+            throw new RefusalException(failure);
         }
 
         await Console.Error.WriteLineAsync("The units have changed, so systemd must start the supervisor again.");

@@ -39,10 +39,16 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
         await RunForCodeAsync(arguments, takesPassphrase, cancel) == 0;
 
     // A pipe can be read only once, so all steps share one process, which keeps the secrets that it has read.
-    public Task<int> ProvisionAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
-        takesPassphrase && Source == SecretSource.Pipe && Simulated is null
-            ? (_provision ??= new()).RunAsync([.. arguments, "--passphrase-stdin"], cancel)
-            : RunForCodeAsync(arguments, takesPassphrase, cancel);
+    public Task<int> ProvisionAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
+    {
+        if (takesPassphrase && Source == SecretSource.Pipe && Simulated is null)
+        {
+            _provision ??= new ProvisionProcess();
+            return _provision.RunAsync([.. arguments, "--passphrase-stdin"], cancel);
+        }
+
+        return RunForCodeAsync(arguments, takesPassphrase, cancel);
+    }
 
     public void ForgetSecrets() => Interlocked.Exchange(ref _provision, null)?.Dispose();
 
@@ -63,15 +69,15 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
     }
 
     /// <summary>
-    /// Uses a shell that connects the file to the HSM's program, so that the passphrase is never in this process. A stored passphrase is not a
-    /// person's guess, so it never counts towards zeroizing.
+    /// Prepares to run strongroom-hsm with the file as its standard input. Bash opens the file, so this process never
+    /// has the passphrase. A stored passphrase is not a person's guess, so it never counts towards zeroizing.
     /// </summary>
     public static ProcessStartInfo FromFile(IEnumerable<string> arguments, string passphraseFile)
     {
         var start = HsmProgram.StartInfo([]);
         var program = start.FileName;
         start.FileName = "bash";
-        // env would take a program path with = for a variable, so nice runs such a program.
+        // The script removes bash's own variables with env. env reads a path with "=" as a variable, so nice runs that.
         const string Script =
             """file=$1; shift; set -- "$0" "$@"; case $1 in *=*) set -- nice -n 0 "$@" ;; esac; exec env -u PWD -u OLDPWD -u SHLVL -u _ "$@" --passphrase-stdin <"$file" """;
         string[] unattended = arguments.First() == "unseal" ? ["--unattended"] : [];

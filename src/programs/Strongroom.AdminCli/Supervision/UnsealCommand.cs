@@ -44,20 +44,20 @@ internal static class UnsealCommand
 
         // An HSM that is down or refuses must not keep the others sealed.
         var intact = before.Hsms.Except(zeroized).ToArray();
-        var waiting = Array.FindAll(intact, hsm => hsm.State == HsmRunState.Sealed);
-        if (waiting is not [])
+        var sealedHsms = Array.FindAll(intact, hsm => hsm.State == HsmRunState.Sealed);
+        if (sealedHsms is not [])
         {
-            await WarnOfRestoreAsync(layout, waiting.Select(hsm => hsm.Id), cancel);
+            await WarnOfRestoreAsync(layout, sealedHsms.Select(hsm => hsm.Id), cancel);
         }
 
         var refused = new List<string>();
-        var askedSets = new HashSet<string>();
-        foreach (var hsm in waiting)
+        var askedShareSets = new HashSet<string>();
+        foreach (var hsm in sealedHsms)
         {
             var stateFolder = layout.Hsm(hsm.Id);
             var needsShares = parsed.GetValue(Shares) || !RootsOfTrust.HasPassphrase(hsm.RootOfTrust);
             var shareSet = needsShares ? RootOfTrustFiles.SetOf(stateFolder) : null;
-            if (shareSet is not null && !askedSets.Add(shareSet))
+            if (shareSet is not null && !askedShareSets.Add(shareSet))
             {
                 continue; // --siblings has already given this set's shares to all its HSMs
             }
@@ -88,14 +88,14 @@ internal static class UnsealCommand
             throw new RefusalException($"{down.Hsm} is down: {down.Cause}", NextCommand.For(layout.Root, down));
         }
 
-        if (waiting.Length == 0)
+        if (sealedHsms.Length == 0)
         {
             Screen.Line("No HSM is sealed.");
         }
 
         StatusCommand.Show(after);
 
-        // Each share holder may run the command separately. Released scripts expect 0 then, so only --check fails.
+        // Share holders may run the command one by one, and scripts expect 0 then. So only --require-unsealed fails.
         var intactAfter = after.Hsms.ExceptBy(zeroized.Select(hsm => hsm.Hsm), hsm => hsm.Hsm);
         var stillSealed = intactAfter.Where(hsm => hsm.State == HsmRunState.Sealed).ToArray();
         foreach (var hsm in stillSealed)

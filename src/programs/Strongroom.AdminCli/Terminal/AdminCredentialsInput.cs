@@ -30,7 +30,7 @@ internal static class AdminCredentialsInput
 
     public static string[] NamesOf(ParseResult parsed) => parsed.GetValue(As)!;
 
-    /// <summary>The options for a repeated command. A password file is left out, because it may be a mistyped password.</summary>
+    /// <summary>Returns each --as. Password files are left out, because one may be a mistyped password.</summary>
     public static string[] Again(ParseResult parsed) => AreGiven(parsed) ? [.. NamesOf(parsed).SelectMany(name => new[] { As.Name, name })] : [];
 
     public static bool HasPasswordFiles(ParseResult parsed) => parsed.GetValue(AsPasswordFile) is [_, ..];
@@ -50,16 +50,15 @@ internal static class AdminCredentialsInput
         if (files.Length > 0 && files.Length != admins.Length)
         {
             var counts = $"{Plural.Of(admins.Length, "admin")} and {Plural.Of(files.Length, "password file")}";
-            var remedy = "Give one --as-password-file for each --as, or none to be asked.";
-            throw new RefusalException($"The command names {counts}.", remedy);
+            throw new RefusalException($"The command names {counts}.", "Give one --as-password-file for each --as, or none to be asked.");
         }
 
         var signatures = new Dictionary<string, byte[]>();
-        foreach (var given in parsed.GetValue(AsSignatureFile) ?? [])
+        foreach (var userAndFile in parsed.GetValue(AsSignatureFile) ?? [])
         {
-            if (given.Split('=', 2) is not [var user, var file] || !File.Exists(file))
+            if (userAndFile.Split('=', 2) is not [var user, var file] || !File.Exists(file))
             {
-                throw new RefusalException($"{given} is not USER=FILE, or there is no such file.");
+                throw new RefusalException($"{userAndFile} is not USER=FILE, or there is no such file.");
             }
 
             if (!admins.Contains(user) || !signatures.TryAdd(user, File.ReadAllBytes(file)))
@@ -117,7 +116,7 @@ internal static class AdminCredentialsInput
         }
     }
 
-    // An unsealed HSM leaves its shares in the pipe. As passwords, they would count towards the admin's lockout.
+    // An unsealed HSM leaves the shares unread in the pipe. Sent as passwords, they could lock the admin out.
     private static bool IsOfShare(ReadOnlySpan<byte> line) =>
         line.StartsWith("# Strongroom key share"u8) || (line.StartsWith("share1"u8) && PublicText.Describe(line) is not null);
 }

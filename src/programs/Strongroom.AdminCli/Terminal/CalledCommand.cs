@@ -24,11 +24,12 @@ internal static class CalledCommand
     /// <summary>Returns the command that the user typed, with its options and additional ones.</summary>
     public static string Again(ParseResult parsed, params IEnumerable<string> more)
     {
+        // OwnCommand.In adds --dir itself.
         var given = ListGiven(parsed.CommandResult).Where(child => (child as OptionResult)?.Option != CommandLineOptions.Directory);
         return OwnCommand.In(parsed.Layout(), NameOf(parsed.CommandResult), [.. given.SelectMany(WordsOf), .. more]);
     }
 
-    /// <summary>Returns a command's arguments, and then its options. An option with several values would take an argument after it.</summary>
+    /// <summary>Lists arguments before options, because an option with several values would swallow them.</summary>
     public static IEnumerable<SymbolResult> ListGiven(CommandResult command) => command.Children.OrderBy(child => child is OptionResult);
 
     /// <summary>Returns an option or an argument as the user typed it.</summary>

@@ -73,7 +73,7 @@ internal static class CommandLineOptions
     }
 
     /// <summary>Returns the directory for a command line that names none.</summary>
-    /// <param name="createsInstalled">Whether the command creates the service's directory if that is missing.</param>
+    /// <param name="createsInstalled">Whether the command creates the installed service's directory if needed.</param>
     public static string FindDirectory(bool mayBeInstalled, bool createsInstalled = false)
     {
         if (Environment.GetEnvironmentVariable(OwnCommand.DirectoryVariable) is { Length: > 0 } named)
@@ -81,12 +81,12 @@ internal static class CommandLineOptions
             return named;
         }
 
-        var isInstalled = createsInstalled || System.IO.Directory.Exists(ServiceUnit.Home);
-        var usesServiceHome = mayBeInstalled && isInstalled && !System.IO.Directory.Exists(DefaultDirectory);
+        var hasServiceHome = createsInstalled || System.IO.Directory.Exists(ServiceUnit.Home);
+        var usesServiceHome = mayBeInstalled && hasServiceHome && !System.IO.Directory.Exists(DefaultDirectory);
         return usesServiceHome ? ServiceUnit.Home : DefaultDirectory;
     }
 
-    // Quickstart creates a deployment for trying things out, so it never uses the directory of the installed service.
+    // Returns the default of --dir. Quickstart is only for trials, so it never uses the installed service's directory.
     private static string FindDirectory(Command? command)
     {
         var setsMachineUp = command is not null && ServiceHandOver.Ends(command) && Environment.IsPrivilegedProcess;

@@ -18,7 +18,7 @@ internal static partial class DeploymentOwner
     /// <summary>Whether root has started this command, which now runs as the owner.</summary>
     public static bool WasRoot => Environment.GetEnvironmentVariable(ChangedUser) is not null;
 
-    /// <summary>If root runs the command for another user's DIR, runs it as that user. Null: run it here.</summary>
+    /// <summary>Reruns root's command as DIR's owner, and returns the exit code. Null: the caller runs it.</summary>
     public static async Task<int?> RunAsync(ParseResult parsed, string[] arguments)
     {
         // The variable names the pipes to root's process. Remove it, so that child processes don't use them.
@@ -91,7 +91,6 @@ internal static partial class DeploymentOwner
         return $"Check that the user id {UnixUser.Own} has access to this path. In a container, mount a volume that belongs to this id.";
     }
 
-    // Whether this user can't enter the folders above it.
     private static bool IsHidden(string folder) => FileOwner.Find(folder) is null && Marshal.GetLastPInvokeError() == AccessDenied;
 
     [LibraryImport("libc")]

@@ -19,26 +19,26 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
         var knownOptions = rows.SelectMany(row => Find(root, row.Present)!.Options).ToArray();
         var changes = ChangesOf(rows, knownOptions);
         Option[] withDir = [.. knownOptions, CommandLineOptions.Directory]; // A group has no options, but allows --dir.
-        var typed = TypedOption.Split(words, name => TakesValue(changes.GetValueOrDefault(name, name), withDir));
-        var chosenRow = rows.First(row => row.Choosers is [] || typed.Exists(item => row.Choosers.Contains(item.Name) && !item.IsFalse));
+        var typedItems = TypedOption.Split(words, name => TakesValue(changes.GetValueOrDefault(name, name), withDir));
+        var chosenRow = rows.First(row => row.Choosers is [] || typedItems.Exists(item => row.Choosers.Contains(item.Name) && !item.IsFalse));
         var command = Find(root, chosenRow.Present)!;
 
         // `backup` was a command, and is now a group. `iam key` was a group, and now has another name.
-        var presentNamesake = Find(root, path);
-        if (presentNamesake != command)
+        var commandNowAtPath = Find(root, path);
+        if (commandNowAtPath != command)
         {
-            var firstWord = typed.Find(item => !item.Name.StartsWith('-'));
+            var firstWord = typedItems.Find(item => !item.Name.StartsWith('-'));
             var subcommandPath = $"{path} {firstWord?.Name}";
             var isCommand = Find(root, subcommandPath) is not null || All.Any(row => row.Earlier == subcommandPath);
             if (firstWord is not null && isCommand)
             {
-                var others = typed.Where(item => !ReferenceEquals(item, firstWord));
+                var others = typedItems.Where(item => !ReferenceEquals(item, firstWord));
                 return Rewrite(root, subcommandPath, [.. others.SelectMany(item => item.Words)]);
             }
 
-            var asksForHelp = typed.Exists(item => item.Name is "--help" or "-h" or "-?");
+            var asksForHelp = typedItems.Exists(item => item.Name is "--help" or "-h" or "-?");
             var hasUnknownSubcommand = firstWord is not null && command.Arguments.Count == 0;
-            if (presentNamesake is not null && (asksForHelp || hasUnknownSubcommand))
+            if (commandNowAtPath is not null && (asksForHelp || hasUnknownSubcommand))
             {
                 return [.. path.Split(' '), .. words];
             }
@@ -48,7 +48,7 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
         var optionOfArgument = changes.FirstOrDefault(change => !change.Key.StartsWith('-')).Value;
         List<string> options = [];
         List<(int Place, string Value)> arguments = [];
-        foreach (var item in typed)
+        foreach (var item in typedItems)
         {
             var name = changes.GetValueOrDefault(item.Name, item.Name);
             var isKnown = knownOptions.Any(known => known.Name == name) || rows.Any(row => row.Choosers.Contains(name));
@@ -96,23 +96,23 @@ internal sealed partial record EarlierSpelling(string Earlier, string Present, D
         return lines is [] ? "" : $"Earlier spellings that still work:\n{string.Concat(lines)}";
     }
 
-    // Returns the rows of an earlier command name. A present name gets one row that also takes the earlier options,
-    // so that a script can be changed step by step.
+    // Returns the table's rows for an earlier command name. For a present name, returns one row that accepts the
+    // earlier options too, so that a script can be changed step by step.
     private static EarlierSpelling[] RowsOf(string path)
     {
-        var ofPresent = new EarlierSpelling(path, path, All.FirstOrDefault(row => row.Present == path)?.Changes ?? [], []);
-        return [.. All.Where(row => row.Earlier == path).DefaultIfEmpty(ofPresent)];
+        var rowForPresentName = new EarlierSpelling(path, path, All.FirstOrDefault(row => row.Present == path)?.Changes ?? [], []);
+        return [.. All.Where(row => row.Earlier == path).DefaultIfEmpty(rowForPresentName)];
     }
 
     // Maps earlier option names to present ones. A general renaming applies if the command has only the new name.
     private static Dictionary<string, string> ChangesOf(EarlierSpelling[] rows, Option[] knownOptions)
     {
-        var names = knownOptions.Select(option => option.Name).ToArray();
-        var common = ParseChanges(OfAllCommands).Where(change => names.Contains(change.Value) && !names.Contains(change.Key));
-        return rows.SelectMany(row => row.Changes).Concat(common).DistinctBy(change => change.Key).ToDictionary();
+        var presentNames = knownOptions.Select(option => option.Name).ToArray();
+        var general = ParseChanges(OfAllCommands).Where(change => presentNames.Contains(change.Value) && !presentNames.Contains(change.Key));
+        return rows.SelectMany(row => row.Changes).Concat(general).DistinctBy(change => change.Key).ToDictionary();
     }
 
-    // A name without a hyphen is an argument that was an option, so it has a value.
+    // Whether a value follows the option. A name without a hyphen is an option that became an argument, so one does.
     private static bool TakesValue(string name, Option[] knownOptions) =>
         !name.StartsWith('-') || knownOptions.Any(option => (option.Name == name || option.Aliases.Contains(name)) && option.ValueType != typeof(bool));
 

@@ -36,20 +36,20 @@ internal sealed class ExampleHelp(HelpAction usual) : SynchronousCommandLineActi
     public override int Invoke(ParseResult parseResult)
     {
         var output = parseResult.InvocationConfiguration.Output;
-        var isRoot = parseResult.CommandResult.Command is RootCommand;
-        using var rootHelp = new StringWriter();
+        var command = parseResult.CommandResult.Command;
+        var isRoot = command is RootCommand;
+        using var rootHelp = new StringWriter(); // The root's help is captured, to replace its list of commands.
         parseResult.InvocationConfiguration.Output = isRoot ? rootHelp : output;
-        parseResult.CommandResult.Command.Hidden = false; // Otherwise the library prints nothing.
+        command.Hidden = false; // Otherwise the library prints nothing.
         var exitCode = usual.Invoke(parseResult);
         parseResult.InvocationConfiguration.Output = output;
         if (isRoot)
         {
-            var visible = parseResult.CommandResult.Command.Subcommands.Where(command => !command.Hidden).Select(command => command.Name);
-            var isForTerminal = !Console.IsOutputRedirected;
-            output.Write(CommandGroups.Arrange(rootHelp.ToString(), visible, isForTerminal));
+            var visible = command.Subcommands.Where(child => !child.Hidden).Select(child => child.Name);
+            output.Write(CommandGroups.Arrange(rootHelp.ToString(), visible, isForTerminal: !Console.IsOutputRedirected));
         }
 
-        if (Examples.TryGetValue(parseResult.CommandResult.Command, out var example))
+        if (Examples.TryGetValue(command, out var example))
         {
             Screen.Line($"Example:\n  {example}\n");
         }

@@ -21,8 +21,7 @@ internal static class HelpCommands
         );
         foreach (var (shell, example, script) in ShellCompletion.Of("strongroom"))
         {
-            var purpose = $"Completion for {shell}.";
-            completion.Add(CommandLineOptions.Command(shell, purpose, example, _ => Screen.Line(script)));
+            completion.Add(CommandLineOptions.Command(shell, $"Completion for {shell}.", example, _ => Screen.Line(script)));
         }
 
         yield return completion;

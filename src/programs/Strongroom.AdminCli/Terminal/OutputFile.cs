@@ -47,8 +47,6 @@ internal sealed partial class OutputFile : IDisposable
     public static OutputFile? Open(ParseResult parsed) =>
         parsed.CommandResult.Command.Options.Contains(Option) && parsed.GetValue(Option) is { } given ? new OutputFile(Path.GetFullPath(given)) : null;
 
-    /// <summary>Returns the path if no file has it yet.</summary>
-    /// <exception cref="RefusalException">The file already exists.</exception>
     public static string Check(string path)
     {
         if (File.Exists(path))
@@ -62,6 +60,7 @@ internal sealed partial class OutputFile : IDisposable
     /// <summary>Copies a file to the path that the caller wants. The copy is durable when this method returns.</summary>
     public static async Task WriteAsync(string source, string path, CancellationToken cancel)
     {
+        // If root started the command, root's process has opened the file, and renames it afterwards.
         var inheritedDescriptor = Environment.GetEnvironmentVariable(Descriptor);
         using var ownFile = inheritedDescriptor is null ? new OutputFile(path) : null;
         await using var target = ownFile?._draft

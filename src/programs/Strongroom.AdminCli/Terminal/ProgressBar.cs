@@ -7,7 +7,7 @@ internal sealed class ProgressBar
     private const string EraseRest = "\e[K";
     private bool _isShown;
 
-    public void Show(string doing, int count, int total)
+    public void Show(string activity, int count, int total)
     {
         if (count >= total)
         {
@@ -15,7 +15,8 @@ internal sealed class ProgressBar
         }
         else if (!Console.IsErrorRedirected && Environment.GetEnvironmentVariable("TERM") != "dumb")
         {
-            Console.Error.Write($"\r{doing} [{new string('#', (int)((long)Width * count / total)).PadRight(Width, '-')}] {count}/{total}{EraseRest}");
+            var filled = new string('#', (int)((long)Width * count / total));
+            Console.Error.Write($"\r{activity} [{filled.PadRight(Width, '-')}] {count}/{total}{EraseRest}");
             _isShown = true;
         }
     }

@@ -3,7 +3,7 @@ namespace Strongroom.AdminCli.Terminal;
 /// <summary>Questions that a person answers with yes or no.</summary>
 internal static class Question
 {
-    /// <summary>Asks a question. If the user only presses Enter, the answer is no.</summary>
+    /// <summary>Asks for yes or no. If the user only presses Enter, the answer is no.</summary>
     /// <param name="noTerminal">The error message if there is no terminal to ask on.</param>
     public static bool Confirm(string question, string noTerminal)
     {

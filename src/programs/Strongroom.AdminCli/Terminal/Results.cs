@@ -103,8 +103,8 @@ internal static class Results
     }
 
     /// <summary>
-    /// Call this after printing a list, if no HSM of this machine serves. The list still succeeds, because released scripts read
-    /// a stopped machine's state from it. But <c>show</c> must not say that an entry does not exist.
+    /// Warns that a list may be outdated, because no HSM of this machine serves. <c>list</c> still succeeds, because
+    /// scripts read a stopped machine's state from it. <c>show</c> fails, so that it never calls an entry missing.
     /// </summary>
     public static void WarnOfCutOffMachine(string cluster)
     {
@@ -119,10 +119,8 @@ internal static class Results
     public static JsonArray ToJson(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
     {
         var names = headings.Select(heading => heading.Replace(' ', '_').ToLowerInvariant()).ToArray();
-        return new JsonArray([
-            .. rows.Select(row => new JsonObject(
-                names.Zip(row, (name, cell) => KeyValuePair.Create<string, JsonNode?>(name, cell.Data ?? JsonValue.Create(cell.Text)))
-            )),
-        ]);
+        return new JsonArray([.. rows.Select(row => new JsonObject(names.Zip(row, ToMember)))]);
+
+        static KeyValuePair<string, JsonNode?> ToMember(string name, Cell cell) => new(name, cell.Data ?? JsonValue.Create(cell.Text));
     }
 }

@@ -111,7 +111,7 @@ internal static class Screen
         }
     }
 
-    // Narrower columns would break ids into several lines, and then they could not be copied.
+    // Prints one line for each cell. Narrower columns would split ids, which then could not be copied.
     private static void Blocks(IReadOnlyList<string> headings, IReadOnlyList<IReadOnlyList<Cell>> rows)
     {
         var indent = headings.Max(heading => heading.Length) + Gap;
@@ -154,11 +154,10 @@ internal static class Screen
         }
     }
 
-    // The library breaks lines at the terminal's width, and a command that is copied from two lines does not run. With this width it breaks no lines. The
-    // terminal still wraps long lines, but they are copied as one line.
-    private static IAnsiConsole Unwrapped(TextWriter to)
+    // Spectre.Console inserts line breaks at its width, which would break commands that people copy.
+    private static IAnsiConsole Unwrapped(TextWriter writer)
     {
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(to) });
+        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(writer) });
         console.Profile.Width = 100_000;
         return console;
     }

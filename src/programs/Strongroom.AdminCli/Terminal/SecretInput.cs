@@ -17,11 +17,7 @@ internal static class SecretInput
     /// <param name="prompt">The text of the prompt, such as "Password of admin".</param>
     /// <param name="confirm">Whether the user has to type the secret twice, because it is new.</param>
     /// <returns>The secret in UTF-8, without the end of the line.</returns>
-    public static byte[] Read(string? file, string prompt, bool confirm = false)
-    {
-        var forms = ReadAll(file, prompt, confirm);
-        return TypedText.KeepFirstForm(forms);
-    }
+    public static byte[] Read(string? file, string prompt, bool confirm = false) => TypedText.KeepFirstForm(ReadAll(file, prompt, confirm));
 
     /// <summary>
     /// Reads a secret that was set earlier. Returns the forms in which different releases stored it: converted to one Unicode form, as it was typed, and, if
@@ -87,7 +83,7 @@ internal static class SecretInput
         }
     }
 
-    // Returns the forms of the secret on the first line. The file's own bytes come last, if they differ from the text.
+    // Returns the secret's Unicode forms. Earlier releases stored the raw bytes, so those come last if they differ.
     private static byte[][] FirstLine(Stream stream, string origin, string prompt, bool isNew)
     {
         using var line = SecretLine.Read(stream, MaxSecretLength)
@@ -95,10 +91,10 @@ internal static class SecretInput
         if (line.Text.IsEmpty)
         {
             // The prompt has the user's name. If NAME:PASSWORD was given as the name, keep the password out of logs.
-            var wanted = prompt.Split(':')[0];
+            var secretName = prompt.Split(':')[0];
             var found = line.IsEndOfInput ? "no line" : "an empty line";
             throw new RefusalException(
-                $"There is no password: {origin} has {found} for \"{wanted}\".",
+                $"There is no password: {origin} has {found} for \"{secretName}\".",
                 "Give one line for each secret in a pipe, or name a file with the secret on its first line. --help lists the options for files."
             );
         }
@@ -114,9 +110,9 @@ internal static class SecretInput
         }
 
         var forms = TypedText.FormsOf(line.Text.Span);
-        var saved = line.SavedBytes.Span;
-        saved = saved.EndsWith("\r"u8) ? saved[..^1] : saved;
-        return saved.SequenceEqual(line.Text.Span) ? forms : [.. forms, saved.ToArray()];
+        var rawBytes = line.SavedBytes.Span;
+        rawBytes = rawBytes.EndsWith("\r"u8) ? rawBytes[..^1] : rawBytes;
+        return rawBytes.SequenceEqual(line.Text.Span) ? forms : [.. forms, rawBytes.ToArray()];
     }
 
     private static byte[] ReadTyped(string prompt)
@@ -125,7 +121,7 @@ internal static class SecretInput
         Console.Error.Write(prompt + ": ");
         var typed = new char[MaxSecretLength / 4];
         var length = 0;
-        var isCut = false;
+        var isTruncated = false;
         for (var key = Console.ReadKey(intercept: true); key.Key != ConsoleKey.Enter; key = Console.ReadKey(intercept: true))
         {
             if (key.Key == ConsoleKey.Backspace)
@@ -139,12 +135,12 @@ internal static class SecretInput
             else if (key.KeyChar != '\0')
             {
                 // Not refused, because an existing secret may have been cut when it was set.
-                isCut = true;
+                isTruncated = true;
             }
         }
 
         Console.Error.WriteLine();
-        if (isCut)
+        if (isTruncated)
         {
             Screen.Warning($"Only the first {typed.Length} characters that you typed count. The rest is ignored.");
         }

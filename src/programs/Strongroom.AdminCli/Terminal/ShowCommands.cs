@@ -62,29 +62,29 @@ internal static class ShowCommands
             Print(parsed, await FindAsync(parsed, noun, list, parsed.GetValue(name)!, cancel));
     }
 
-    // A name can have several entries, for example in two accounts.
+    // Runs `list`, and returns its entries with this name. There can be several, for example in two accounts.
     private static async Task<JsonObject[]> FindAsync(ParseResult parsed, Noun noun, Command list, string name, CancellationToken cancel)
     {
         JsonObject[] entries = [];
         try
         {
-            await Results.RedirectAsync(Select, () => ((AsynchronousCommandLineAction)list.Action!).InvokeAsync(parsed, cancel));
+            await Results.RedirectAsync(KeepMatches, () => ((AsynchronousCommandLineAction)list.Action!).InvokeAsync(parsed, cancel));
         }
         catch (RefusalException) when (entries is not [])
         {
-            // The list lacks other entries, for example because another backup is unreadable.
+            // The entry was found. `list` failed only for others, for example for another backup that is unreadable.
         }
 
         if (entries is [])
         {
             var given = parsed.CommandResult.Children.OfType<OptionResult>().Where(result => result.Option != CommandLineOptions.Directory);
-            var listing = OwnCommand.In(parsed.Layout(), $"{noun.Path} list", [.. given.SelectMany(CalledCommand.WordsOf)]);
-            throw new RefusalException($"There is no {noun.Title} {name}.", listing);
+            var listCommand = OwnCommand.In(parsed.Layout(), $"{noun.Path} list", [.. given.SelectMany(CalledCommand.WordsOf)]);
+            throw new RefusalException($"There is no {noun.Title} {name}.", listCommand);
         }
 
         return entries;
 
-        void Select(JsonNode document) => entries = [.. noun.EntriesOf(document).Where(HasName)];
+        void KeepMatches(JsonNode document) => entries = [.. noun.EntriesOf(document).Where(HasName)];
         bool HasName(JsonObject entry) => noun.Matches($"{entry[noun.Member]}", name) || (string?)entry["arn"] == name;
     }
 
@@ -99,7 +99,7 @@ internal static class ShowCommands
         Screen.Line(string.Join("\n\n", entries.Select(Describe)));
     }
 
-    // Returns a line for each member. The further lines of a value begin below its first one.
+    // Formats an entry in two columns: each member's name, and the lines of its value.
     private static string Describe(JsonObject entry)
     {
         var width = entry.Max(member => member.Key.Length) + 2;
@@ -122,8 +122,8 @@ internal static class ShowCommands
             _ => $"{value}".TrimEnd().ReplaceLineEndings("\n").Split('\n'),
         };
 
-    // Other people have written these values, and control characters could hide text on a terminal.
-    private static string WithoutControls(string text) => string.Concat(text.Select(letter => char.IsControl(letter) ? ' ' : letter));
+    /// <summary>Replaces control characters by spaces, because they could hide text on a terminal.</summary>
+    public static string WithoutControls(string text) => string.Concat(text.Select(letter => char.IsControl(letter) ? ' ' : letter));
 
     private static IEnumerable<JsonObject> SettingsOf(JsonNode document) =>
         document.AsObject().Select(setting => new JsonObject { ["setting"] = setting.Key, ["value"] = $"{setting.Value}" });

@@ -28,7 +28,7 @@ internal sealed class StopSignals : IDisposable
 
     private void Stop(PosixSignalContext signal)
     {
-        signal.Cancel = !_stop.IsCancellationRequested;
+        signal.Cancel = !_stop.IsCancellationRequested; // a second signal ends the process
         _ = _stop.CancelAsync();
     }
 }

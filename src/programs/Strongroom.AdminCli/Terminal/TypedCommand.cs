@@ -60,8 +60,8 @@ internal static class TypedCommand
         return EarlierSpelling.Rewrite(root, string.Join(' ', names), [.. directoryWords, .. words[index..]]);
     }
 
-    /// <summary>Explains in two lines what is wrong with the command line.</summary>
-    /// <returns>False if nothing is wrong. Also false if only a command is missing, because then the standard help is shown.</returns>
+    /// <summary>Prints what is wrong with the command line, and returns whether it printed an error.</summary>
+    /// <remarks>A missing subcommand is not reported here, because the parser then shows the help.</remarks>
     public static bool Refuse(ParseResult parsed)
     {
         string[] unmatched = [.. OptionsTakenAsArguments(parsed), .. parsed.UnmatchedTokens];
@@ -108,9 +108,9 @@ internal static class TypedCommand
     /// <summary>Whether an empty value would create files in the working directory, or a thing without a name.</summary>
     public static bool WouldCreateWithoutName(ParseResult parsed)
     {
-        var empty = ListEmpty(parsed);
+        var emptyNames = ListEmpty(parsed);
         var isCreation = parsed.CommandResult.Command.Name == "create";
-        return parsed.Action == parsed.CommandResult.Command.Action && (empty.Contains("--out") || (isCreation && empty.Contains("NAME")));
+        return parsed.Action == parsed.CommandResult.Command.Action && (emptyNames.Contains("--out") || (isCreation && emptyNames.Contains("NAME")));
     }
 
     // Returns the unknown options that the parser has taken as the value of an argument.
@@ -128,7 +128,7 @@ internal static class TypedCommand
         && !command.Options.Contains(CommandLineOptions.Directory)
         && parsed.Tokens.Any(word => word.Type != TokenType.Option && IsDirOption(word.Value));
 
-    // A group leaves --dir unmatched although it may come before the command, so the mistake is in the next word.
+    // Drops a leading --dir and its value from a group's unmatched words: the user's mistake is in the next word.
     private static string[] SkipDirectory(string[] words)
     {
         if (words is not [var first, ..] || !IsDirOption(first))
@@ -136,7 +136,7 @@ internal static class TypedCommand
             return words;
         }
 
-        var count = first.AsSpan().ContainsAny("=:") ? 1 : 2;
+        var count = first.AsSpan().ContainsAny("=:") ? 1 : 2; // "--dir=DIR" or "--dir DIR"
         return words.Length > count ? SkipDirectory(words[count..]) : words;
     }
 

@@ -22,6 +22,7 @@ internal sealed record TypedOption(string Name, string? Value, string[] Words)
         return typed;
     }
 
+    /// <summary>Returns the typed words with another option name. A suffix such as "=value" is kept.</summary>
     public string[] Rename(string name) => [name + Words[0][Name.Length..], .. Words[1..]];
 
     private static TypedOption ReadFirst(string[] words, Func<string, bool> takesValue)

@@ -99,17 +99,17 @@ internal static class AuditCommand
     private static async Task<HashSet<ulong>> FindKeysAsync(
         HsmClient admin,
         AuditReader reader,
-        string key,
+        string label,
         DateTimeOffset? since,
         bool isJson,
         CancellationToken cancel
     )
     {
-        var handles = await ClusterKeyList.FindByLabelAsync(admin, key, cancel);
-        handles.UnionWith(await reader.FindFormerKeysAsync(key, since, cancel));
+        var handles = await ClusterKeyList.FindByLabelAsync(admin, label, cancel);
+        handles.UnionWith(await reader.FindFormerKeysAsync(label, since, cancel));
         if (handles.Count == 0)
         {
-            throw new RefusalException($"--hsm-key: no key has the label {Printable.Text(key)}, or had it in this period.", FilterText.UnknownLabelStep);
+            throw new RefusalException($"--hsm-key: no key has the label {Printable.Text(label)}, or had it in this period.", FilterText.UnknownLabelStep);
         }
 
         var note = FilterText.DescribeLabel(handles);

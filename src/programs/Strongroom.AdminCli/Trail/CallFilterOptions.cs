@@ -59,15 +59,15 @@ internal static class CallFilterOptions
         return filter with { Key = key with { KeysOfAlias = [.. matchingAliases.Select(alias => alias.KeyArn)] } };
     }
 
-    /// <summary>If the filter has an alias, adds its earlier keys, and says what the alias stands for.</summary>
-    public static CallFilter WithHistory(CallFilter filter, Func<TrailSearch, IEnumerable<string>> read)
+    /// <summary>If the filter has an alias, adds all keys that it has named. Warns of none or several.</summary>
+    public static CallFilter WithHistory(CallFilter filter, Func<TrailSearch, IEnumerable<string>> searchTrail)
     {
         if (filter.Key is null || !KeySelection.IsAlias(filter.Key.Name))
         {
             return filter;
         }
 
-        var key = filter.Key.WithHistory(read);
+        var key = filter.Key.WithHistory(searchTrail);
         if (key.KeysOfAlias.Count == 0)
         {
             Screen.Warning($"The key of {key.Name} was not found, so only calls that name this alias are shown. To see all calls, give the key's id.");
@@ -84,9 +84,9 @@ internal static class CallFilterOptions
     }
 
     /// <summary>After an empty search by a key id, warns if no call in the whole trail names that key.</summary>
-    public static void WarnOfUnknownKey(CallFilter filter, Func<TrailSearch, IEnumerable<string>> read)
+    public static void WarnOfUnknownKey(CallFilter filter, Func<TrailSearch, IEnumerable<string>> searchTrail)
     {
-        if (filter.Key is { } key && !KeySelection.IsAlias(key.Name) && !read(new CallFilter { Key = key }.ToSearch()).Any())
+        if (filter.Key is { } key && !KeySelection.IsAlias(key.Name) && !searchTrail(new CallFilter { Key = key }.ToSearch()).Any())
         {
             Screen.Warning(
                 $"No call in the trail names the key {Printable.Text(key.Name)}. Check the id. For an alias with this name, write {LoggedCall.AliasPrefix}NAME."

@@ -45,6 +45,7 @@ internal static class CallTable
                 Printable.Text(call.AssumedBy),
             ];
 
+        // The alias that the call has used, or else a present alias of its key.
         string? Alias(LoggedCall call) =>
             call.NamedAlias is { } named ? Printable.Text(named) : aliases.FirstOrDefault(alias => alias.KeyId == LoggedCall.NameIn(Key(call)))?.Name;
 
@@ -60,7 +61,7 @@ internal static class CallTable
         return new TrueCaller(call.Caller, call.AssumedBy).NameFor(account);
     }
 
-    // A request that is refused can name a key by any text.
+    // Returns the call's first key. A refused call may have only the text that the caller sent, which can be anything.
     private static string Key(LoggedCall call) => call.Keys is [var first, ..] ? first : Printable.Text(call.NamedKey);
 
     private static string Time(LoggedCall call, string format) => call.Time.UtcDateTime.ToString(format, CultureInfo.InvariantCulture);

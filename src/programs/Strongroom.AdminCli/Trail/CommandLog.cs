@@ -45,7 +45,7 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
         get
         {
             var id = File.Exists("/proc/self/loginuid") ? File.ReadAllText("/proc/self/loginuid") : null;
-            if (id is null || id == $"{uint.MaxValue}")
+            if (id is null || id == $"{uint.MaxValue}") // the kernel's value if nobody has logged in
             {
                 return Environment.GetEnvironmentVariable("SUDO_USER") ?? (DeploymentOwner.WasRoot ? "root" : Environment.UserName);
             }
@@ -56,8 +56,11 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
     }
 
     /// <summary>False for commands and groups in <see cref="Unlogged"/>, and for list, show and describe.</summary>
-    public static bool IsLogged(string command) =>
-        !Unlogged.Any(name => $"{command} ".StartsWith($"{name} ", StringComparison.Ordinal)) && !Reading.Contains(command.Split(' ')[^1]);
+    public static bool IsLogged(string command)
+    {
+        var isExempt = Unlogged.Any(name => $"{command} ".StartsWith($"{name} ", StringComparison.Ordinal));
+        return !isExempt && !Reading.Contains(command.Split(' ')[^1]);
+    }
 
     /// <summary>Logs the command as interrupted, until <see cref="End"/> corrects that. Null: not logged.</summary>
     public static CommandLog? Begin(ParseResult parsed)
@@ -72,9 +75,10 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
 
         Requester.OfProcess = $"the operator {Person}";
         var newEvent = CallLog.EventOf(Person, "Command", NameOf(EarlierSpelling.NameOf(name)), [], TimeProvider.System.GetUtcNow());
+        var commandLine = $"strongroom {name} {string.Join(' ', WordsOf(parsed.CommandResult))}".TrimEnd();
         newEvent["additionalEventData"] = new JsonObject
         {
-            ["command"] = Cut(PasswordInUrl().Replace($"strongroom {name} {string.Join(' ', WordsOf(parsed.CommandResult))}".TrimEnd(), "://…@")),
+            ["command"] = Cut(PasswordInUrl().Replace(commandLine, "://…@")),
             ["began"] = EventWriter.TimeText(TimeProvider.System.GetUtcNow()),
             ["systemUser"] = Environment.UserName,
             ["machine"] = Environment.MachineName,
@@ -102,7 +106,7 @@ internal sealed partial class CommandLog(Layout layout, JsonObject logged, strin
     public void Answer(Dictionary<string, string> output) =>
         logged["responseElements"] = MembersOf(output.Where(member => member.Key is "AccessKeyId" or "AccountId" or "Arn"));
 
-    /// <summary>Call this when the command has ended by itself. If it has failed, its options and its error are left out, because they can contain a misplaced secret.</summary>
+    /// <summary>Logs the outcome. After a failure, omits options and error: they may contain a secret.</summary>
     public void End(int exitCode)
     {
         logged.Remove("errorMessage");

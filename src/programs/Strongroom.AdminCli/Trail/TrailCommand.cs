@@ -49,8 +49,8 @@ internal static class TrailCommand
         var newest = logs.ReadNewest(filter.ToSearch(), filter.Takes, parsed.GetValue(Lines), cancel);
 
         // If --lines has cut the list, gaps before its oldest call don't matter.
-        var isFull = newest.Count == parsed.GetValue(Lines);
-        var since = isFull && newest.Count > 0 ? DeploymentLogs.TimeOf(newest[0]) : filter.Since;
+        var hasReachedLimit = newest.Count == parsed.GetValue(Lines);
+        var since = hasReachedLimit && newest.Count > 0 ? DeploymentLogs.TimeOf(newest[0]) : filter.Since;
         var gaps = logs.GapsIn(since, filter.Until).Union(filter.Key?.GapsInHistory(logs) ?? []).ToArray();
         var exitCode = gaps.Any(gap => gap.Cause == GapCause.Damaged) ? 1 : 0;
         foreach (var gap in gaps.Concat(logs.PendingIn(since, filter.Until, requestTime)))
@@ -58,7 +58,7 @@ internal static class TrailCommand
             Screen.Warning(parsed.GetValue(CommandLineOptions.JsonLines) ? gap.ToJsonLine() : gap.Text);
         }
 
-        if (isFull && !parsed.IsGiven(Lines))
+        if (hasReachedLimit && !parsed.IsGiven(Lines))
         {
             Screen.Warning($"Only the newest {newest.Count} matching calls are shown. For more, add --lines N.");
         }

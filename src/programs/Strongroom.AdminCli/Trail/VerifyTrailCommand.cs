@@ -107,7 +107,7 @@ internal static class VerifyTrailCommand
     {
         var broken = logs.Select(log => log.Verdict).FirstOrDefault(verdict => verdict.Break is not null);
 
-        // Only gaps that hide calls from the verification are faults. For deletions, the signatures have decided.
+        // A gap is a fault only if it hides calls from the verification. The signatures already cover deletions.
         var unseenCalls = Array.Find(gaps, gap => gap.Cause is GapCause.Unreachable or GapCause.Lost)?.Text;
         var fault = broken?.Break ?? unseenCalls;
         if (parsed.WantsJson())

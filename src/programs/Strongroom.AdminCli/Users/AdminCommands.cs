@@ -57,6 +57,7 @@ internal static class AdminCommands
         return ExampleHelp.Group("admin", "Manage the admins of a cluster.", "strongroom admin create carol", create, list, delete);
     }
 
+    // The newcomer's step: writes their approval key, and the file with which an existing admin creates them.
     private static async Task PrepareAsync(ParseResult parsed, CancellationToken cancel)
     {
         RefuseAny(parsed, [.. CommandApprovals.Options, Clusters.SecondFactorLogin.Token], $"needs {From.Name}");

@@ -100,17 +100,17 @@ internal static class UserCommands
 
         string? shownConflict = null;
         await WarnOfConflictAsync();
-        var handedOver = 0L;
+        var movedObjectCount = 0L;
         var handOver = new ApprovedChange(ApprovedOperation.DeleteKeyOwner, $"{name} {newOwner}", Role.CryptoUser);
         await approvals.RunInLoginAsync(users.Approvals, handOver, HandOverAsync, cancel);
-        var objects = handedOver == 1 ? "key or other object" : "keys and other objects";
-        Screen.Done($"deleted the {role} {name}; {newOwner} has got {handedOver} {objects}");
+        var objects = movedObjectCount == 1 ? "key or other object" : "keys and other objects";
+        Screen.Done($"deleted the {role} {name}; {newOwner} has got {movedObjectCount} {objects}");
         await WarnOfOtherCredentialsAsync(parsed, "delete", cancel);
 
         async Task HandOverAsync()
         {
             await WarnOfConflictAsync();
-            handedOver = await users.DeleteAsync(name, newOwner, cancel);
+            movedObjectCount = await users.DeleteAsync(name, newOwner, cancel);
         }
 
         // Called again before the hand-over, because both users can create keys while the command waits for admins.
@@ -147,10 +147,10 @@ internal static class UserCommands
 
         var layout = parsed.Layout();
         var name = parsed.GetValue(Name)!;
-        var list = new ApplicationList(layout, parsed.FindCluster());
-        if (await new AppDescription(layout).NameOthersAsync(list, name, cancel) is { } others)
+        var applications = new ApplicationList(layout, parsed.FindCluster());
+        if (await new AppDescription(layout).NameOthersAsync(applications, name, cancel) is { } otherCredentials)
         {
-            Screen.Warning($"The application {name} has other credentials, which still work: {others}. To end them, run:");
+            Screen.Warning($"The application {name} has other credentials, which still work: {otherCredentials}. To end them, run:");
             Screen.Note($"  $ {OwnCommand.In(layout, $"app {verb}", name)}");
         }
     }

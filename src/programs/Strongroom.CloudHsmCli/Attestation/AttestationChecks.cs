@@ -21,7 +21,7 @@ internal static class AttestationChecks
         );
 
     // One valid certificate is enough: those of the owner and of the manufacturer are for the same key.
-    public static void RequireValid(X509Certificate2[] certificates, X509Certificate2[] roots, string what, string file)
+    public static void RequireValid(X509Certificate2[] certificates, X509Certificate2[] roots, string what, string rootFile)
     {
         foreach (var certificate in certificates)
         {
@@ -42,15 +42,15 @@ internal static class AttestationChecks
             }
         }
 
-        throw new CommandRefusedException($"Attestation verification failed: {what} is not valid under {file}");
+        throw new CommandRefusedException($"Attestation verification failed: {what} is not valid under {rootFile}");
     }
 
-    public static void RequireSigned(X509Certificate2 certificate, HashAlgorithmName hash, byte[] data, string signature, string who)
+    public static void RequireSigned(X509Certificate2 certificate, HashAlgorithmName hash, byte[] data, string signatureFile, string signerName)
     {
         using var key = certificate.GetECDsaPublicKey();
         const DSASignatureFormat Der = DSASignatureFormat.Rfc3279DerSequence;
-        var isSigned = key is not null && key.VerifyData(data, AttestationFiles.Read(signature), hash, Der);
-        Require(isSigned, $"the signature in {signature} was not made by {who} for this statement");
+        var isSigned = key is not null && key.VerifyData(data, AttestationFiles.Read(signatureFile), hash, Der);
+        Require(isSigned, $"the signature in {signatureFile} was not made by {signerName} for this statement");
     }
 
     public static void Require(bool condition, string failure)

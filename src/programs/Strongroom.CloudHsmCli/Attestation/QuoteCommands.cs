@@ -47,8 +47,8 @@ internal static class QuoteCommands
     private static async Task<JsonNode> GetAsync(Call call)
     {
         var nonce = NonceOf(call) ?? RandomNumberGenerator.GetBytes(MaxNonceLength);
-        var maker = call.Get(TpmCa) is { } file ? new TpmMakerCheck(file) : null;
-        var cluster = maker is null ? call.Cluster() : await call.LoggedInAsync();
+        var makerCheck = call.Get(TpmCa) is { } file ? new TpmMakerCheck(file) : null;
+        var cluster = makerCheck is null ? call.Cluster() : await call.LoggedInAsync();
         var hsm = await EveryHsm.ChooseAsync(cluster, call.Get(Hsm), call.Cancel);
         var answer = new JsonObject
         {
@@ -56,11 +56,11 @@ internal static class QuoteCommands
             ["nonce"] = Convert.ToHexStringLower(nonce),
             ["path"] = call.Need(Folder),
         };
-        await using var client = maker is null ? cluster.Single(hsm.Address) : cluster.Client.At(hsm.Address.Resolve(), TpmMakerCheck.AnswerWithin);
+        await using var client = makerCheck is null ? cluster.Single(hsm.Address) : cluster.Client.At(hsm.Address.Resolve(), TpmMakerCheck.AnswerWithin);
         var reply = await client.CallAsync<GetQuoteRequest, GetQuoteReply>(new(nonce), call.Cancel);
-        if (maker is not null)
+        if (makerCheck is not null)
         {
-            answer["tpm"] = await maker.RunAsync(client, reply.Key, call.Cancel);
+            answer["tpm"] = await makerCheck.RunAsync(client, reply.Key, call.Cancel);
         }
 
         await new QuoteFiles(call.Need(Folder)).WriteAsync(reply, call.Cancel);
@@ -70,8 +70,7 @@ internal static class QuoteCommands
     private static Task<JsonNode> Verify(Call call)
     {
         var quote = new QuoteFiles(call.Need(Folder)).Verify(call.Need(Root), NonceOf(call));
-        var answer = new JsonObject { ["message"] = "Quote verified successfully", ["quote"] = quote };
-        return Task.FromResult<JsonNode>(answer);
+        return Task.FromResult<JsonNode>(new JsonObject { ["message"] = "Quote verified successfully", ["quote"] = quote });
     }
 
     private static byte[]? NonceOf(Call call) => AttestationChecks.ParseNonce(call.Get(Nonce), MaxNonceLength);

@@ -34,6 +34,7 @@ internal sealed record QuoteStatement(byte[] Nonce, int[] Pcrs, byte[] PcrDigest
         return new QuoteStatement(nonce, [.. Enumerable.Range(0, 24).Where(pcr => (selected & (1 << pcr)) != 0)], digest.ToArray());
     }
 
+    // Reads a TPM2B (a 16-bit length and that many bytes), and advances past it.
     private static bool TryTakeSized(ref ReadOnlySpan<byte> rest, out byte[] content)
     {
         var isWhole = BinaryPrimitives.TryReadUInt16BigEndian(rest, out var length) && rest.Length >= 2 + length;

@@ -35,13 +35,13 @@ internal static class VerifyAttestationCommand
     private static Task<JsonNode> Run(Call call)
     {
         var files = new AttestationFiles(call.Need(Folder));
-        var data = AttestationFiles.Read(files.Statement);
-        var statement = Parse(files.Statement, data);
+        var statementBytes = AttestationFiles.Read(files.Statement);
+        var statement = Parse(files.Statement, statementBytes);
 
         var identity = LogCertificates.Read(files.HsmCertificates);
         RequireOneKey(identity);
         RequireValid(identity, LogCertificates.Read(call.Need(Root)), "the HSM's identity", call.Need(Root));
-        RequireSigned(identity[0], HashAlgorithmName.SHA384, data, files.HsmSignature, "the HSM's identity");
+        RequireSigned(identity[0], HashAlgorithmName.SHA384, statementBytes, files.HsmSignature, "the HSM's identity");
         Require(
             identity[0].GetNameInfo(X509NameType.SimpleName, forIssuer: false) == $"HSM:{Text(statement, "hsm")}",
             $"the identity's certificate is for {identity[0].Subject}, but the statement is from {Text(statement, "hsm")}"
@@ -49,13 +49,13 @@ internal static class VerifyAttestationCommand
 
         var cluster = LogCertificates.Read(files.ClusterCertificate);
         RequireValid(cluster, LogCertificates.Read(call.Need(Ca)), "the cluster's certificate", call.Need(Ca));
-        RequireSigned(cluster[0], HashAlgorithmName.SHA256, data, files.ClusterSignature, "the cluster");
+        RequireSigned(cluster[0], HashAlgorithmName.SHA256, statementBytes, files.ClusterSignature, "the cluster");
 
         if (call.Get(Nonce) is { } nonce)
         {
             var hasSameNonce =
-                statement["nonce"] is { } stated
-                && AttributeValue.ParseHex("nonce", (string)stated!).AsSpan().SequenceEqual(AttributeValue.ParseHex("--nonce", nonce));
+                statement["nonce"] is { } statedNonce
+                && AttributeValue.ParseHex("nonce", (string)statedNonce!).AsSpan().SequenceEqual(AttributeValue.ParseHex("--nonce", nonce));
             Require(hasSameNonce, "the statement has another nonce");
         }
 

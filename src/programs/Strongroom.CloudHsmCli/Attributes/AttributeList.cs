@@ -14,19 +14,19 @@ internal sealed class AttributeList
         var givenNames = new HashSet<string>();
         foreach (var assignment in assignments)
         {
-            var equals = assignment.IndexOf('=', StringComparison.Ordinal);
-            if (equals <= 0)
+            var separator = assignment.IndexOf('=', StringComparison.Ordinal);
+            if (separator <= 0)
             {
                 throw new CommandRefusedException($"Write an attribute as NAME=VALUE, not {assignment}");
             }
 
-            var attribute = Named(assignment[..equals]);
+            var attribute = Named(assignment[..separator]);
             if (!givenNames.Add(attribute.Name))
             {
                 throw new CommandRefusedException($"The attribute {attribute.Name} is given twice");
             }
 
-            yield return (attribute, assignment[(equals + 1)..]);
+            yield return (attribute, assignment[(separator + 1)..]);
         }
     }
 

@@ -73,7 +73,7 @@ internal static class AttributeValue
         return writer.Encode();
     }
 
-    /// <summary>Encodes a filter's value. Gives several if CloudHSM has one name for several key types.</summary>
+    /// <summary>Returns all encodings that match a filter's value. "ec", for example, names two key types.</summary>
     public static byte[][] Choices(KeyAttribute attribute, string text) =>
         attribute.Form == AttributeForm.KeyType
             ? [.. Named(KeyKind.All, kind => kind.Name, attribute, text).Numbers.Select(Encode)]

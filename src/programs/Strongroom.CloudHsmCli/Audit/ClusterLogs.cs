@@ -98,8 +98,8 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
     /// <summary>Opens a reader over the HSMs' logs. Without --hsm, it includes HSMs that left the cluster.</summary>
     public async Task<AuditReader> OpenReaderAsync()
     {
-        var former = await HsmHistory.ListFormerAsync(link.Client, call.Cancel);
-        _histories = call.Get(Hsm) is null ? former : [];
+        var formerHsms = await HsmHistory.ListFormerAsync(link.Client, call.Cancel);
+        _histories = call.Get(Hsm) is null ? formerHsms : [];
         foreach (var log in _logs)
         {
             _histories.Add(CauseOf(log) is { } cause ? new(log.Hsm) { Silence = cause } : await HsmHistory.AskAsync(log.Hsm, log.Source, call.Cancel));
@@ -113,9 +113,9 @@ internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposabl
     {
         try
         {
-            var places = call.Get(Hsm) is null ? (await link.Client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms : [];
-            var newPlaces = places.Where(place => _logs.All(log => log.Hsm != place.Hsm)).ToArray();
-            return [.. newPlaces.Select(place => Add(place.Hsm, new HostAndPort(place.Address, (int)place.Port)))];
+            var members = call.Get(Hsm) is null ? (await link.Client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms : [];
+            var newMembers = members.Where(member => _logs.All(log => log.Hsm != member.Hsm)).ToArray();
+            return [.. newMembers.Select(member => Add(member.Hsm, new HostAndPort(member.Address, (int)member.Port)))];
         }
         catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException)
         {

@@ -49,6 +49,7 @@ internal static class EventTable
 
         return shown;
 
+        // Returns the first of these members that the row has.
         string Text(params string[] names) => names.Select(name => (string?)row[name]).FirstOrDefault(text => text is not null) ?? "";
     }
 

@@ -16,8 +16,8 @@ internal static class ExportFolders
     public static string Of(string directory, string hsm, bool isOnly)
     {
         var subfolder = Path.Combine(directory, hsm);
-        var usesOwnFolder = !Directory.Exists(subfolder) && (isOnly || End(directory)?.Hsm == hsm);
-        return usesOwnFolder ? directory : subfolder;
+        var usesTopFolder = !Directory.Exists(subfolder) && (isOnly || End(directory)?.Hsm == hsm);
+        return usesTopFolder ? directory : subfolder;
     }
 
     /// <summary>Returns the folders that contain a log. If there are none, returns the export's own folder.</summary>

@@ -71,8 +71,8 @@ internal static class ExportLogCommand
             };
         if (format == EventFormat.JsonLinesName)
         {
-            var ofHsms = ExportFolders.All(directory).Select(EventsIn);
-            answer["text"] = await WriteEventsAsync(Path.Combine(directory, "events.jsonl"), format, EventOrder.MergeAsync(ofHsms, call.Cancel));
+            var eventsOfEachHsm = ExportFolders.All(directory).Select(EventsIn);
+            answer["text"] = await WriteEventsAsync(Path.Combine(directory, "events.jsonl"), format, EventOrder.MergeAsync(eventsOfEachHsm, call.Cancel));
         }
         else if (format == EventFormat.AwsName)
         {
@@ -145,12 +145,12 @@ internal static class ExportLogCommand
                 : throw new CommandRefusedException($"{directory} is not an export: it has segments of a log, but no {LogFiles.End}");
         }
 
-        return (earlierEnd.Cluster, earlierEnd.Hsm) == (newest.Cluster, newest.Hsm)
+        return earlierEnd.Cluster == newest.Cluster && earlierEnd.Hsm == newest.Hsm
             ? earlierEnd
             : throw new CommandRefusedException($"{directory} already contains an export of {earlierEnd.Hsm} of {earlierEnd.Cluster}");
     }
 
-    // A finished segment changes only when it is compressed, so an earlier copy is still valid.
+    // Whether an earlier export has this segment. Only a finished one counts: it changes only by being compressed.
     private static bool IsCopied(string directory, WireAuditSegment segment)
     {
         var plain = new FileInfo(PathOf(directory, segment, compressed: false));

@@ -69,7 +69,7 @@ internal static class FilterOptions
         }
     }
 
-    // A number is a handle, for scripts written for the first release. Any other text is a label.
+    // Resolves --key. A number is a handle, as in the first release. A label matches present and deleted keys.
     private static async Task<IReadOnlySet<ulong>> KeysAsync(Call call, string key, DateTimeOffset? since, Action<string> takeNote)
     {
         if (FilterText.TryNumber(key, out var handle))

@@ -91,13 +91,13 @@ internal static class FollowEventsCommand
     private static IEnumerable<AuditEntry> InOrder(List<FollowedLog> followed, int round)
     {
         var answering = followed.Where(log => log.Trouble is null).ToList();
-        var upTo = answering.Count > 0 ? answering.Min(log => log.UpTo) : DateTimeOffset.MaxValue;
+        var allReadUpTo = answering.Count > 0 ? answering.Min(log => log.UpTo) : DateTimeOffset.MaxValue;
         var areAtEnd = answering.TrueForAll(log => log.IsAtEnd);
         while (followed.Where(log => log.Next is not null).MinBy(log => log.Next!.Value.Entry.Event.Time) is { } earliest)
         {
             var (entry, readInRound) = earliest.Next!.Value;
             var hasWaitedOneRound = areAtEnd && readInRound < round;
-            if (entry.Event.Time > upTo && !hasWaitedOneRound)
+            if (entry.Event.Time > allReadUpTo && !hasWaitedOneRound)
             {
                 yield break;
             }

@@ -54,7 +54,7 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
 
         if (!_reading.IsCompleted)
         {
-            Trouble ??= isOnly ? null : "it is silent";
+            Trouble ??= isOnly ? null : "it is silent"; // a slow HSM matters only if it delays other logs
             return;
         }
 

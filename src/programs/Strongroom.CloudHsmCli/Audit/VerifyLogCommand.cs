@@ -135,8 +135,8 @@ internal static class VerifyLogCommand
         return joined;
     }
 
-    // Counts the events by which each copy is behind its live log. The live log must be longer, because it has
-    // this login. If it is not, the copy is verified against the live head, which shows whether it is another log.
+    // Adds to each answer how far its copy is behind the live log. The live log must be longer, because it records
+    // this command's login. Otherwise the copy is verified against the live head, to detect a different log.
     private static async Task<JsonObject> CompareAsync(Call call, IReadOnlyList<ExportedLog> copies, List<JsonObject> answers, IReadOnlyList<AuditHead> anchors)
     {
         await using var logs = await ClusterLogs.OpenAsync(call);

@@ -29,8 +29,8 @@ internal static class ActivateCommand
             throw new CommandRefusedException("The cluster is already active");
         }
 
-        var given = call.Get(Code) ?? call.Shell.Variable(CodeVariable);
-        var code = given is null ? call.Prompt.Password("Enter the one-time activation code") : Encoding.UTF8.GetBytes(given);
+        var givenCode = call.Get(Code) ?? call.Shell.Variable(CodeVariable);
+        var code = givenCode is null ? call.Prompt.Password("Enter the one-time activation code") : Encoding.UTF8.GetBytes(givenCode);
         using var clearedCode = new ClearedBytes(code);
         var password = PasswordChoice.New(call.Prompt, call.Get(Password));
         using var clearedPassword = new ClearedBytes(password);

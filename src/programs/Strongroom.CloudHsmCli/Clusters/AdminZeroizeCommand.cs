@@ -76,7 +76,7 @@ internal static class AdminZeroizeCommand
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.ActionProhibited)
         {
-            // The setting named-approvals refuses with the same code, and then no token is in the way.
+            // The setting named-approvals refuses with the same code. Retry only if an earlier token is the cause.
             if (!Array.Exists(await hsm.ListQuorumTokensAsync(cancel), token => (QuorumService)token.Service == service.Number))
             {
                 throw;

@@ -85,7 +85,7 @@ internal static class CertificateCommands
         return new JsonObject { ["path"] = call.Need(RequestPath), ["message"] = "Certificate request written successfully" };
     }
 
-    // Waits before the request is written: no certificate can exist without it, so this covers every installation.
+    // Gives clients time to learn the next key. Call this before writing the request, so no certificate exists earlier.
     private static async Task WaitForClientsAsync(CancellationToken cancel)
     {
         if (!Console.IsErrorRedirected)
