@@ -24,8 +24,8 @@ static async Task<int> RunAsync(string[] words, bool isStep)
     {
         var arguments = Arguments.Parse(words);
 
-        // The other commands read no secret.
-        if (!isStep && arguments.Verb is not ("zeroize" or "try-fips" or "try-start" or "help"))
+        var readsSecrets = arguments.Verb is not ("zeroize" or "try-fips" or "try-start" or "help");
+        if (readsSecrets && !isStep) // A step of provision runs in a process that is already protected.
         {
             // Only the launcher starts these two. People also type the others in a shell.
             if (arguments.Verb is not ("run" or "create"))

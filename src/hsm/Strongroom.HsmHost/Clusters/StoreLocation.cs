@@ -62,23 +62,23 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
         await (claim?.EndAsync(store, cancel) ?? Task.CompletedTask);
     }
 
-    /// <summary>Moves all records to another, empty store, unless they are the backup's own.</summary>
+    /// <summary>Clears this store for a restore: moves its records away, unless they come from the backup.</summary>
     /// <param name="onCopied">Called when all records are copied, before the first is removed.</param>
     public async Task MoveOthersAsync(
-        Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages,
-        StoreLocation aside,
+        Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readBackupPages,
+        StoreLocation destination,
         Action onCopied,
         CancellationToken cancel
     )
     {
         await using var store = await OpenOrCreateAsync(cancel);
-        if (await StoreCopy.CountWrittenAsync(store, readPages(), RestoreClaim.Path, cancel) is not null)
+        if (await StoreCopy.CountWrittenAsync(store, readBackupPages(), RestoreClaim.Path, cancel) is not null)
         {
             return; // The store is empty, or has only the first records of this backup.
         }
 
         var moved = new List<StoreCompare>();
-        await using (var copy = await aside.OpenOrCreateAsync(cancel))
+        await using (var copy = await destination.OpenOrCreateAsync(cancel))
         {
             await StoreCopy.ReadAsync(
                 store,
@@ -108,12 +108,12 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
     /// Throws if the store of a new cluster already exists. If the store does not answer, the step is only refused and
     /// the HSM does not fail, because nothing has changed yet.
     /// </summary>
-    public async Task RequireAbsentAsync(string leftBehind, CancellationToken cancel)
+    public async Task RequireAbsentAsync(string leftoverCondition, CancellationToken cancel)
     {
         if (await RefuseIfAwayAsync(ExistsAsync(cancel)))
         {
             throw new IdentityException(
-                $"a store already exists at {Name}. If {leftBehind}, remove it ({Removal}) and try again. If not, it belongs to another cluster"
+                $"a store already exists at {Name}. If {leftoverCondition}, remove it ({Removal}) and try again. If not, it belongs to another cluster"
             );
         }
     }

@@ -18,7 +18,8 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
     /// <summary>Returns the heads of others that have stopped this HSM before.</summary>
     public WitnessedHead[] Remembered => Array.FindAll(_files.Missing, missing => !missing.IsOwn && CanStopCluster(missing));
 
-    /// <summary>Returns the heads of the members and backups. Members stop if they lack this HSM's head.</summary>
+    /// <summary>Returns the last commits (heads) of members and backups. The store must contain them.</summary>
+    /// <param name="ownHead">Is sent to the members. A member stops if its store lacks this commit.</param>
     public async Task<WitnessedHead[]> CollectAsync(IStore store, HeadId ownHead, ReportedBackups backups, CancellationToken cancel)
     {
         // A restored backup needs an acceptance anyway, and a restore drill must not contact production HSMs.
@@ -66,8 +67,8 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
 
         var question = new HeadQuestion(state.Hsm.Hsm, hardware, identity);
         var others = members.Where(member => member.Hsm != state.Hsm.Hsm);
-        var head = ownHead.IsOfCommit ? ownHead : default; // Only the head of a commit can be in another store.
-        var answers = await Task.WhenAll(others.Select(other => question.AskAsync(other, certificate, head, cancel)));
+        var headToCompare = ownHead.IsOfCommit ? ownHead : default; // Only the head of a commit can be in another store.
+        var answers = await Task.WhenAll(others.Select(other => question.AskAsync(other, certificate, headToCompare, cancel)));
         return [.. answers.OfType<SeenHead>()];
     }
 }

@@ -18,12 +18,12 @@ internal static class CreateCommand
         fips?.Load();
         SecretArena.Initialize();
         SelfTests.Run();
-        var template = arguments.Find("--like") is { } other ? FindRootFile(other) : null;
-        var choice = ReadChoice(arguments, default, template);
+        var likeRootFile = arguments.Find("--like") is { } other ? FindRootFile(other) : null;
+        var rootChoice = ReadChoice(arguments, default, likeRootFile);
         var path = Path.GetFullPath(arguments["--state"]);
         var store = arguments["--store"];
         var location = store.Contains("://", StringComparison.Ordinal) ? store : Path.GetFullPath(store);
-        var hsm = new HsmFile(arguments["--hsm"], arguments["--address"], choice.Kind, location) { Zone = arguments.Find("--zone") ?? "a", Fips = fips };
+        var hsm = new HsmFile(arguments["--hsm"], arguments["--address"], rootChoice.Kind, location) { Zone = arguments.Find("--zone") ?? "a", Fips = fips };
 
         // Check this for a new cluster too, so that nothing is created if etcd can't be reached.
         var isStoreMissing = !arguments.Has("--store-later") && !await new StoreLocation(hsm.Store).ExistsAsync(CancellationToken.None);
@@ -32,24 +32,24 @@ internal static class CreateCommand
             throw new StoreException($"There is no cluster at {new StoreLocation(hsm.Store).Name}. Check the cluster's id and the addresses of etcd.");
         }
 
-        var passphrase = choice.Kind.HasPassphrase() ? PassphraseInput.ReadNew(hsm.Hsm, arguments.Has("--passphrase-stdin")) : default;
+        var passphrase = rootChoice.Kind.HasPassphrase() ? PassphraseInput.ReadNew(hsm.Hsm, arguments.Has("--passphrase-stdin")) : default;
         using var clearedOnExit = new ClearedBytes(passphrase);
 
         // Recovery shares are not used until an emergency, so test them now. The first unsealing tests other secrets.
-        if (choice.Kind.HasRecoveryShares() && choice.NeedsProofOfShares(template, arePresentSharesGiven: false))
+        if (rootChoice.Kind.HasRecoveryShares() && rootChoice.NeedsProofOfShares(likeRootFile, arePresentSharesGiven: false))
         {
-            RequireRecoveryShares(choice.Kind, choice.Set!, hsm.Hsm, arguments.Has("--passphrase-stdin"));
+            RequireRecoveryShares(rootChoice.Kind, rootChoice.Set!, hsm.Hsm, arguments.Has("--passphrase-stdin"));
         }
 
         using var state = StateDirectory.Create(path, hsm);
-        using var root = await RootOfTrust.CreateAsync(choice, path, hsm.Hsm, passphrase, CancellationToken.None);
+        using var root = await RootOfTrust.CreateAsync(rootChoice, path, hsm.Hsm, passphrase, CancellationToken.None);
         using var identity = CreateIdentity(state, root);
-        if (choice.Set is not null)
+        if (rootChoice.Set is not null)
         {
-            await Console.Error.WriteLineAsync($"the root of trust of {hsm.Hsm} is {choice}");
+            await Console.Error.WriteLineAsync($"the root of trust of {hsm.Hsm} is {rootChoice}");
         }
 
-        if (RootOfTrust.Of(choice.Kind, path, hsm.Hsm).WarningWhenChosen is { } banner)
+        if (RootOfTrust.Of(rootChoice.Kind, path, hsm.Hsm).WarningWhenChosen is { } banner)
         {
             await Console.Error.WriteLineAsync(banner);
         }
@@ -62,9 +62,9 @@ internal static class CreateCommand
     public static RootChoice ReadChoice(Arguments arguments, RootOfTrustKind defaultKind, RootFile? existing)
     {
         var kind = arguments.Find("--root-of-trust") is { } name ? ParseKind(name) : defaultKind;
-        var set = arguments.Find("--share-set") is { } path ? ShareSet.Read(path) : null;
+        var shareSet = arguments.Find("--share-set") is { } path ? ShareSet.Read(path) : null;
         var externalKey = (arguments.Find("--external-key"), FullPathOf(arguments.Find("--external-key-env")));
-        return RootChoice.Of(kind, set, arguments.Find("--tpm"), arguments.Find("--pcrs"), externalKey, existing);
+        return RootChoice.Of(kind, shareSet, arguments.Find("--tpm"), arguments.Find("--pcrs"), externalKey, existing);
     }
 
     private static RootOfTrustKind ParseKind(string name) =>
@@ -78,7 +78,8 @@ internal static class CreateCommand
         ShareSlot.RequireWorking(set, combined.Span, hsm);
     }
 
-    // The caller deletes the directory of an unfinished HSM, and with it the only record of the HSM's entries in the TPM.
+    // After a failure, this removes the HSM's entries from the TPM. Nobody could do that later: only the HSM's
+    // directory lists them, and the caller deletes it.
     private static HardwareIdentity CreateIdentity(StateDirectory state, RootKey root)
     {
         try
@@ -109,7 +110,7 @@ internal static class CreateCommand
 
     private static int NumberOrZero(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
-    // The path is another HSM's state directory, or a backup. From a backup, only the shares can be taken.
+    // Reads the root of trust that --like names: that of another HSM's directory, or the share set of a backup file.
     private static RootFile? FindRootFile(string path)
     {
         if (!File.Exists(path))
@@ -118,9 +119,9 @@ internal static class CreateCommand
         }
 
         using var backup = BackupReader.Open(path);
-        var shares = RootOfTrustKind.Shares.Name();
-        return backup.Header.RootOfTrust == shares
-            ? new RootFile(1, shares, ShareSlot.Decode(backup.Opener), Tpm: null, Passphrase: null, SealedKey: null, [])
+        var sharesKind = RootOfTrustKind.Shares.Name();
+        return backup.Header.RootOfTrust == sharesKind
+            ? new RootFile(1, sharesKind, ShareSlot.Decode(backup.Opener), Tpm: null, Passphrase: null, SealedKey: null, [])
             : null;
     }
 }

@@ -4,10 +4,7 @@ using Strongroom.Files;
 
 namespace Strongroom.HsmHost.CommandLine;
 
-/// <summary>
-/// Reads a passphrase from the terminal without showing it, or from a pipe. The passphrase is in pinned memory, which the caller must
-/// clear.
-/// </summary>
+/// <summary>Reads a passphrase from a pipe, or the terminal without echo. Clear the pinned result after use.</summary>
 internal static class PassphraseInput
 {
     private const int MaxLength = 1024;
@@ -19,14 +16,14 @@ internal static class PassphraseInput
     public static Memory<byte> ReadNew(string hsm, bool fromPipe)
     {
         Memory<byte> passphrase = fromPipe ? NewFromPipe() : AskTwice(hsm, FromTerminal);
-        if (PublicText.Describe(passphrase.Span) is not { } what)
+        if (PublicText.Describe(passphrase.Span) is not { } publicTextKind)
         {
             return passphrase;
         }
 
         CryptographicOperations.ZeroMemory(passphrase.Span);
         throw new PassphraseException(
-            $"the new passphrase is refused, because it is {what}. "
+            $"the new passphrase is refused, because it is {publicTextKind}. "
                 + (fromPipe ? "Give only as many shares as are needed, and put the passphrase on a line of its own" : "Choose another one")
         );
     }
@@ -117,7 +114,8 @@ internal static class PassphraseInput
 
     private static PassphraseException TooLong() => new($"a passphrase can have at most {MaxLength} bytes");
 
-    // FormsOf would drop a byte-order mark. But the file's own is already removed, so this one is part of the secret.
+    // Returns the Unicode forms to try. A byte-order mark here is part of the secret, because the file's own mark is
+    // already removed. FormsOf would drop it, so a form that keeps it comes first.
     private static Memory<byte>[] Forms(ReadOnlySpan<byte> text) =>
         text.StartsWith("\uFEFF"u8) ? [TypedText.Normalize(text), .. TypedText.FormsOf(text)] : [.. TypedText.FormsOf(text)];
 

@@ -10,8 +10,9 @@ namespace Strongroom.HsmHost.CommandLine;
 /// </summary>
 internal static class ProvisionCommand
 {
-    /// <param name="run">Runs a step, and reports its errors.</param>
-    public static async Task<int> RunAsync(Arguments arguments, Func<string[], Task<int>> run)
+    /// <summary>Runs each command that arrives in the pipe, and replays the secrets of standard input for it.</summary>
+    /// <param name="runStep">Runs a step, and reports its errors.</param>
+    public static async Task<int> RunAsync(Arguments arguments, Func<string[], Task<int>> runStep)
     {
         await using var pipe = new AnonymousPipeClientStream(PipeDirection.In, arguments["--steps"]);
         await using var results = Console.OpenStandardOutput();
@@ -19,11 +20,11 @@ internal static class ProvisionCommand
         using var steps = new BinaryReader(pipe);
         var endOfOwnSecret = 0; // The place in the input at which the new HSM's secret ends.
 
-        // A step is one byte with its number of words, and then the words. A 0 or the end of the pipe ends the steps.
+        // A step is a count byte and that many arguments. A 0 or the end of the pipe ends the steps.
         for (var wordCount = pipe.ReadByte(); wordCount > 0; wordCount = pipe.ReadByte())
         {
-            var words = Enumerable.Range(0, wordCount).Select(_ => steps.ReadString()).ToArray();
-            var step = Arguments.Parse(words);
+            var stepArguments = Enumerable.Range(0, wordCount).Select(_ => steps.ReadString()).ToArray();
+            var step = Arguments.Parse(stepArguments);
             switch (step.Verb)
             {
                 case "create" or "unseal":
@@ -40,7 +41,7 @@ internal static class ProvisionCommand
                     throw new UsageException($"provision has no step {step.Verb}");
             }
 
-            var status = await run(words);
+            var status = await runStep(stepArguments);
             endOfOwnSecret = step.Verb == "restore" ? endOfOwnSecret : secrets.Passed;
             results.WriteByte((byte)status);
         }

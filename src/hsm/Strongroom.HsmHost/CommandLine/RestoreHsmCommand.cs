@@ -15,18 +15,18 @@ internal static class RestoreHsmCommand
 
     public static async Task<int> RunAsync(Arguments arguments)
     {
-        var atLeast = arguments.Find("--at-least") is { } text ? ParsePosition(text) : null;
+        var minPosition = arguments.Find("--at-least") is { } text ? ParsePosition(text) : null;
         try
         {
             BackupReader.Open(arguments["--backup"]).Dispose(); // Throws if the file's beginning is damaged.
         }
-        catch (StateException damaged) when (atLeast is not null)
+        catch (StateException damaged) when (minPosition is not null)
         {
             await Console.Error.WriteLineAsync($"strongroom-hsm: {damaged.Message}");
             return UnusableExitCode;
         }
 
-        return await RestoreAsync(arguments, atLeast);
+        return await RestoreAsync(arguments, minPosition);
     }
 
     private static (ulong Epoch, ulong Sequence, ulong KmsSequence)? ParsePosition(string text) =>
@@ -62,7 +62,7 @@ internal static class RestoreHsmCommand
         }
     }
 
-    private static async Task<int> RestoreAsync(Arguments arguments, (ulong Epoch, ulong Sequence, ulong KmsSequence)? atLeast)
+    private static async Task<int> RestoreAsync(Arguments arguments, (ulong Epoch, ulong Sequence, ulong KmsSequence)? minPosition)
     {
         var path = Path.GetFullPath(arguments["--backup"]);
         var rootKey = arguments.Find("--root-key") is { } file ? Path.GetFullPath(file) : "";
@@ -90,7 +90,7 @@ internal static class RestoreHsmCommand
             _ => [default], // One attempt without a secret, because the key file opens the backup.
         };
         var isUnusable = false; // Set by CheckAndSendAsync.
-        var refused = await PassphraseInput.SendEachAsync(secrets, atLeast is null ? SendAsync : CheckAndSendAsync);
+        var refused = await PassphraseInput.SendEachAsync(secrets, minPosition is null ? SendAsync : CheckAndSendAsync);
         if (refused is null)
         {
             await Console.Error.WriteLineAsync("restored; it serves once an admin has accepted it");
@@ -115,23 +115,26 @@ internal static class RestoreHsmCommand
 
         async Task<string?> CheckAndSendAsync(ReadOnlyMemory<byte> passphrase)
         {
-            var (found, refusal) = await OwnRequests.CallAsync<InspectBackupRequest, InspectBackupReply>(arguments["--state"], new(path, passphrase, rootKey));
+            var (inspection, refusal) = await OwnRequests.CallAsync<InspectBackupRequest, InspectBackupReply>(
+                arguments["--state"],
+                new(path, passphrase, rootKey)
+            );
             if (refusal is not null)
             {
                 return refusal;
             }
 
-            if (found.Damage.Length > 0)
+            if (inspection.Damage.Length > 0)
             {
                 isUnusable = true;
-                return found.Damage;
+                return inspection.Damage;
             }
 
-            var (epoch, sequence, kmsSequence) = atLeast.Value;
-            if (found.Epoch < epoch || found.Sequence < sequence || found.KmsSequence < kmsSequence)
+            var (epoch, sequence, kmsSequence) = minPosition.Value;
+            if (inspection.Epoch < epoch || inspection.Sequence < sequence || inspection.KmsSequence < kmsSequence)
             {
                 isUnusable = true;
-                return $"{path} is older than its card says: it has epoch {found.Epoch}, sequence {found.Sequence}, and sequence {found.KmsSequence} of the KMS";
+                return $"{path} is older than its card says: it has epoch {inspection.Epoch}, sequence {inspection.Sequence}, and sequence {inspection.KmsSequence} of the KMS";
             }
 
             return await SendAsync(passphrase);

@@ -40,7 +40,7 @@ internal static class RunCommand
         using var loggers = LoggerFactory.Create(Configure);
         var logger = loggers.CreateLogger("Strongroom.Life");
         using var state = StateDirectory.Open(folder);
-        using var handed = ReceiveKey(arguments, state.Hsm);
+        using var handedKey = ReceiveKey(arguments, state.Hsm);
         MemoryLock.IsOptional = arguments.Has("--development") && state.Hsm.RootOfTrust == RootOfTrustKind.File;
         if (!Zeroization.HasBegun(state.Path))
         {
@@ -56,7 +56,7 @@ internal static class RunCommand
             _ = Task.Run(() => WatchParent(Stop));
         }
 
-        var hsm = new HsmLifecycle(state, loggers, TimeProvider.System) { Handed = handed };
+        var hsm = new HsmLifecycle(state, loggers, TimeProvider.System) { Handed = handedKey };
         await using (hsm)
         {
             await using var control = ControlListener.Start(state.ControlSocket, hsm, loggers.CreateLogger("Strongroom.Control"));
@@ -73,12 +73,12 @@ internal static class RunCommand
                 // The process was told to stop while it waited for the store.
             }
 
-            var firstEnd = await Task.WhenAny(stopCause.Task, hsm.Failed, hsm.Restarts.Planned);
-            if (firstEnd == hsm.Failed)
+            var firstEvent = await Task.WhenAny(stopCause.Task, hsm.Failed, hsm.Restarts.Planned);
+            if (firstEvent == hsm.Failed)
             {
                 // A failed HSM stays for a while, so that it can still report its cause, or be zeroized.
-                Task ended = Task.WhenAny(stopCause.Task, hsm.Zeroizing.Zeroized);
-                await ended.WaitAsync(FailedLingers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                Task stoppedOrZeroized = Task.WhenAny(stopCause.Task, hsm.Zeroizing.Zeroized);
+                await stoppedOrZeroized.WaitAsync(FailedLingers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (hsm.Zeroizing.IsZeroizing)
                 {
                     await hsm.Zeroizing.Zeroized;
@@ -110,6 +110,7 @@ internal static class RunCommand
         }
     }
 
+    // Reads the root key that this HSM passed to itself through a pipe before a restart. Null after a normal start.
     private static HandedKey? ReceiveKey(Arguments arguments, HsmFile hsm)
     {
         if (arguments.Find("--key-from") is not { } text)

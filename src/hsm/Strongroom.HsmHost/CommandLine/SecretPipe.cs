@@ -9,7 +9,7 @@ internal sealed class SecretPipe : Stream
 
     private readonly Stream _input = Console.OpenStandardInput();
 
-    // The bytes read since Keep. _next is the next byte to return. If the input ends at _restart, it begins again.
+    // The recorded input. _next is the next byte to return. If the input ends at _wrapAroundAt, it begins again.
     private SecretBuffer? _kept;
     private int _length;
     private int _next;
@@ -19,7 +19,7 @@ internal sealed class SecretPipe : Stream
 
     public static SecretPipe Shared { get; } = new();
 
-    /// <summary>The number of kept bytes that the present step has passed.</summary>
+    /// <summary>The offset of the next byte in the recorded input.</summary>
     public int Passed => _next;
 
     public override bool CanRead => true;
@@ -48,7 +48,8 @@ internal sealed class SecretPipe : Stream
             return _input.ReadByte();
         }
 
-        var newByte = _next == _length ? _input.ReadByte() : -1; // Kept bytes are replayed before more is read.
+        // Replay the recorded bytes first. After them, read and record new input.
+        var newByte = _next == _length ? _input.ReadByte() : -1;
         if (newByte >= 0)
         {
             if (_length == MaxKept)
@@ -59,9 +60,9 @@ internal sealed class SecretPipe : Stream
             _kept.Span[_length++] = (byte)newByte;
         }
 
-        var hasEndedAtRestart = _next == _length && _next == _restart;
-        _next = hasEndedAtRestart ? 0 : _next;
-        _restart = -1; // Only the first read after Keep can go back to the start.
+        var mustWrapAround = _next == _length && _next == _restart;
+        _next = mustWrapAround ? 0 : _next;
+        _restart = -1; // Only the first read after a rewind can wrap around to the start.
         return _next < _length ? _kept.Span[_next++] : -1;
     }
 

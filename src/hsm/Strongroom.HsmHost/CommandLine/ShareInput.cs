@@ -3,7 +3,7 @@ using Strongroom.HsmHost.RootsOfTrust.Shares;
 
 namespace Strongroom.HsmHost.CommandLine;
 
-/// <summary>Reads shares from the terminal without showing them, or from a pipe. Lines that begin with # are skipped, and in a pipe also empty ones.</summary>
+/// <summary>Reads shares from the terminal without showing them, or from a pipe.</summary>
 internal static class ShareInput
 {
     private const int MaxLength = 1024;
@@ -39,7 +39,7 @@ internal static class ShareInput
             var typed = PassphraseInput.ReadHidden(prompt, "a share");
             using var clearedOnExit = new ClearedBytes(typed);
 
-            // People paste a whole file, with its comments.
+            // Ask again after a comment line, because people paste a whole file with its comments.
             if (typed.Span.TrimStart(" \t"u8) is not [(byte)'#', ..])
             {
                 return typed.IsEmpty ? null : SecretBuffer.CopyOf(typed.Span);
@@ -47,6 +47,7 @@ internal static class ShareInput
         }
     }
 
+    // Returns the next line that is neither empty nor a comment. Null at the end of the input.
     private static SecretBuffer? ReadFromPipe()
     {
         while (true)
@@ -57,7 +58,6 @@ internal static class ShareInput
                 return null;
             }
 
-            // Empty lines and comments are skipped.
             var text = line.Text.Span.Trim(" \t"u8);
             if (!text.IsEmpty && text[0] != '#')
             {

@@ -17,8 +17,8 @@ internal static class SplitKeyCommand
             throw new ShareException($"--holders takes up to {ShareSet.MaxHolders} different names");
         }
 
-        var keys = holders.Select(holder => holder.Card?.Sha256 ?? holder.Protection).Where(key => key is not (null or ShareFiles.ByPassword));
-        if (keys.GroupBy(key => key).Any(sameKeys => sameKeys.Count() > 1))
+        var holderKeys = holders.Select(holder => holder.Card?.Sha256 ?? holder.Protection).Where(key => key is not (null or ShareFiles.ByPassword));
+        if (holderKeys.GroupBy(key => key).Any(sameKeys => sameKeys.Count() > 1))
         {
             throw new ShareException("two holders have the same age key or card, so one person would have two shares. Give each holder their own key");
         }
@@ -36,11 +36,11 @@ internal static class SplitKeyCommand
 
         SecretArena.Initialize();
         SelfTests.Run();
-        var (set, shares) = ShareSet.Generate([.. holders.Select(holder => holder.Name)], threshold);
+        var (shareSet, shares) = ShareSet.Generate([.. holders.Select(holder => holder.Name)], threshold);
         try
         {
-            Verify(set, shares);
-            Write(folder, set, shares.Zip(holders));
+            Verify(shareSet, shares);
+            Write(folder, shareSet, shares.Zip(holders));
         }
         finally
         {
@@ -54,7 +54,7 @@ internal static class SplitKeyCommand
             );
         }
 
-        Console.Error.WriteLine($"created {set.Summary} in {folder}");
+        Console.Error.WriteLine($"created {shareSet.Summary} in {folder}");
         return 0;
     }
 

@@ -8,7 +8,7 @@ namespace Strongroom.HsmHost.CommandLine;
 /// <summary>strongroom-hsm unseal: sends a passphrase or shares from the terminal directly to the running HSM. No other program sees them.</summary>
 internal static class UnsealHsmCommand
 {
-    // The service tells this lasting cause from others, such as a store that is away.
+    // This exit code lets the service distinguish a permanent fault from a temporary one, such as an unreachable store.
     private const int WrongStoredPassphrase = 3;
     private const string StoredIsWrong = "the stored passphrase is wrong, and was not sent to the HSM. Store the HSM's present passphrase";
 
@@ -16,10 +16,10 @@ internal static class UnsealHsmCommand
     {
         var state = Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments["--state"]));
         var fromPipe = arguments.Has("--passphrase-stdin");
-        if (RootFile.Find(state) is { Shares.Set: var set } file && (arguments.Has("--shares") || !file.Kind.HasPassphrase()))
+        if (RootFile.Find(state) is { Shares.Set: var shareSet } rootFile && (arguments.Has("--shares") || !rootFile.Kind.HasPassphrase()))
         {
-            var siblings = arguments.Has("--siblings") ? Siblings(state, set) : [];
-            return await GiveSharesAsync([state, .. siblings], set, fromPipe);
+            var siblings = arguments.Has("--siblings") ? Siblings(state, shareSet) : [];
+            return await GiveSharesAsync([state, .. siblings], shareSet, fromPipe);
         }
 
         var refused = arguments.Has("--shares")
@@ -42,10 +42,10 @@ internal static class UnsealHsmCommand
         try
         {
             var publicText = PublicText.Describe(forms[0].Span);
-            var isGuess = !isUnattended && publicText is null; // A person gave it, and it can be a passphrase.
-            var needsLocalTrial = !isGuess || forms.Length != 1;
-            var rightForm = needsLocalTrial ? await FindRightFormAsync(state, forms, isGuess) : null;
-            if (rightForm is not null || isGuess)
+            var isHumanGuess = !isUnattended && publicText is null; // A person gave it, and it can be a passphrase.
+            var needsLocalTrial = !isHumanGuess || forms.Length != 1;
+            var rightForm = needsLocalTrial ? await FindRightFormAsync(state, forms, isHumanGuess) : null;
+            if (rightForm is not null || isHumanGuess)
             {
                 return await OwnRequests.SendAsync<UnsealRequest, UnsealReply>(state, new UnsealRequest(rightForm ?? forms[0]));
             }
@@ -58,7 +58,8 @@ internal static class UnsealHsmCommand
         }
     }
 
-    private static async Task<Memory<byte>?> FindRightFormAsync(string state, Memory<byte>[] forms, bool isGuess)
+    // Tries the Unicode forms of a passphrase on the HSM's files, where failures are not counted. Null if none fits.
+    private static async Task<Memory<byte>?> FindRightFormAsync(string state, Memory<byte>[] forms, bool isHumanGuess)
     {
         var hsm = HsmFile.ReadFrom(state);
         var trust = RootOfTrust.Of(hsm.RootOfTrust, state, hsm.Hsm);
@@ -71,7 +72,7 @@ internal static class UnsealHsmCommand
         SecretArena.Initialize();
 
         // A guess's first form needs no trial, because the caller sends it anyway if this returns null.
-        foreach (var form in isGuess ? forms[1..] : forms)
+        foreach (var form in isHumanGuess ? forms[1..] : forms)
         {
             if (await trust.IsPassphraseAsync(form, CancellationToken.None))
             {

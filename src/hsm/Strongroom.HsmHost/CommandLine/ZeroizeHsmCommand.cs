@@ -19,15 +19,15 @@ internal static class ZeroizeHsmCommand
             : "by a command";
 
         // A damaged hsm.json must not prevent this, if the directory has the HSM's name.
-        var hasItsName = Path.GetFileName(state) == hsm && Directory.Exists(state);
-        var found = hasItsName ? hsm : HsmFile.ReadFrom(state).Hsm;
-        if (found != hsm)
+        var isNamedAfterHsm = Path.GetFileName(state) == hsm && Directory.Exists(state);
+        var hsmInDirectory = isNamedAfterHsm ? hsm : HsmFile.ReadFrom(state).Hsm;
+        if (hsmInDirectory != hsm)
         {
-            throw new StateException($"{state} contains {found}, not {hsm}; nothing was zeroized");
+            throw new StateException($"{state} contains {hsmInDirectory}, not {hsm}; nothing was zeroized");
         }
 
         // Tell the process, but destroy the files without waiting for its answer.
-        var telling = TellAsync(state, new ZeroizeRequest(hsm, reason));
+        var processRefusal = TellAsync(state, new ZeroizeRequest(hsm, reason));
         string? trouble;
         try
         {
@@ -35,12 +35,12 @@ internal static class ZeroizeHsmCommand
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            await WaitForAnswerAsync(telling);
+            await WaitForAnswerAsync(processRefusal);
             throw new StateException($"{hsm} was not completely zeroized: {failed.Message}", failed);
         }
 
-        await WaitForAnswerAsync(telling);
-        var isSilentOrRefuses = !telling.IsCompleted || await telling is not null;
+        await WaitForAnswerAsync(processRefusal);
+        var isSilentOrRefuses = !processRefusal.IsCompleted || await processRefusal is not null;
         if (isSilentOrRefuses)
         {
             var also = trouble is null ? "" : $". Also, {trouble}";

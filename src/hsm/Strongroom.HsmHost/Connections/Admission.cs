@@ -19,21 +19,21 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
     private readonly LinkedList<Place> _open = [];
     private readonly LinkedList<Place> _closing = [];
 
-    /// <summary>Returns null if a limit is reached and no connection can be closed.</summary>
+    /// <summary>Counts a new connection. At a limit, it evicts an idle one, or returns null if there is none.</summary>
     public Place? Admit(Socket connection)
     {
         Place? admitted = null;
         Place? evicted = null;
-        LimitCounters? limit;
+        LimitCounters? reachedLimit;
         lock (_gate)
         {
-            limit = FindReachedLimit();
-            if (limit is not null)
+            reachedLimit = FindReachedLimit();
+            if (reachedLimit is not null)
             {
                 // Each limit can evict a slow handshake. Only the limit on connections can evict an idle connection.
                 var idleBefore = Environment.TickCount64 - (long)limits.IdleAfter.TotalMilliseconds;
-                evicted = FindSlowHandshake(idleBefore) ?? (limit == counters.ConnectionLimit ? FindIdle(idleBefore) : null);
-                limit.Count(isEvicted: evicted is not null);
+                evicted = FindSlowHandshake(idleBefore) ?? (reachedLimit == counters.ConnectionLimit ? FindIdle(idleBefore) : null);
+                reachedLimit.Count(isEvicted: evicted is not null);
             }
 
             if (evicted is not null)
@@ -41,7 +41,7 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
                 Move(evicted, _closing);
             }
 
-            if (limit is null || evicted is not null)
+            if (reachedLimit is null || evicted is not null)
             {
                 admitted = new Place(this);
                 Move(admitted, _handshakes);
@@ -51,33 +51,38 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
         evicted?.Socket!.EndInput();
         if (evicted is not null && _evictions.TryPass())
         {
-            Log.Evicted(logger, evicted.Socket!.Address.ToString(), limit!.Max, limit.Name);
+            Log.Evicted(logger, evicted.Socket!.Address.ToString(), reachedLimit!.Max, reachedLimit.Name);
         }
 
         if (admitted is null && _refusals.TryPass())
         {
-            Log.TurnedAway(logger, connection.RemoteEndPoint?.ToString() ?? "unknown", $"there are {limit!.Max} {limit.Name}, and none can be closed");
+            Log.TurnedAway(
+                logger,
+                connection.RemoteEndPoint?.ToString() ?? "unknown",
+                $"there are {reachedLimit!.Max} {reachedLimit.Name}, and none can be closed"
+            );
         }
 
         return admitted;
     }
 
-    private Place? FindSlowHandshake(long before) => _handshakes.First?.Value is { Socket: not null } oldest && oldest.AdmittedAt <= before ? oldest : null;
+    private Place? FindSlowHandshake(long startedBefore) =>
+        _handshakes.First?.Value is { Socket: not null } oldest && oldest.AdmittedAt <= startedBefore ? oldest : null;
 
-    private Place? FindIdle(long before)
+    private Place? FindIdle(long idleBefore)
     {
-        Place? oldest = null;
+        Place? longestIdle = null;
         foreach (var place in _open)
         {
             var waitingSince = place.Socket!.WaitingSince;
-            if (waitingSince < before && LosesNothing(place.Connection!))
+            if (waitingSince < idleBefore && LosesNothing(place.Connection!))
             {
-                oldest = place;
-                before = waitingSince; // From now on, only a connection that has been idle longer counts.
+                longestIdle = place;
+                idleBefore = waitingSince; // From now on, only a connection that has been idle longer counts.
             }
         }
 
-        return oldest;
+        return longestIdle;
     }
 
     private LimitCounters? FindReachedLimit()
@@ -120,7 +125,6 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
         /// <summary>Null during the handshake.</summary>
         public DataConnection? Connection { get; private set; }
 
-        /// <summary>Stops counting the handshake, because it is complete.</summary>
         public void Opened(DataConnection connection)
         {
             lock (admission._gate)

@@ -31,10 +31,10 @@ internal sealed class ConnectionDeadline : IAsyncDisposable
 
     public bool IsArmed => _due != 0;
 
-    public void Arm(string awaited, TimeSpan within)
+    public void Arm(string awaitedEvent, TimeSpan timeLimit)
     {
-        _awaited = awaited;
-        Volatile.Write(ref _due, _clock.GetTimestamp() + (long)(within.TotalSeconds * _clock.TimestampFrequency));
+        _awaited = awaitedEvent;
+        Volatile.Write(ref _due, _clock.GetTimestamp() + (long)(timeLimit.TotalSeconds * _clock.TimestampFrequency));
     }
 
     public void Disarm() => Volatile.Write(ref _due, 0);

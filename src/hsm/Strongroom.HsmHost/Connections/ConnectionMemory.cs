@@ -13,9 +13,9 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket
     public int ReadLimit => _frameQuota > 0 ? Frames.PrefixSize + _frameQuota : hsm.Limits.BatchOf(connection) + Frames.PrefixSize;
 
     /// <summary>Waits for quota for the rest of a long frame. Reading and the time limit pause meanwhile.</summary>
-    public async ValueTask TakeForRestAsync(ReadOnlySequence<byte> part)
+    public async ValueTask TakeForRestAsync(ReadOnlySequence<byte> partialFrame)
     {
-        if (_frameQuota > 0 || Frames.Announced(part) is not { } length || length <= hsm.Limits.SmallFrame)
+        if (_frameQuota > 0 || Frames.Announced(partialFrame) is not { } length || length <= hsm.Limits.SmallFrame)
         {
             return;
         }
@@ -28,11 +28,8 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket
 
     public void GiveReceived()
     {
-        if (_frameQuota > 0)
-        {
-            hsm.FrameMemoryQuota.Give(host, _frameQuota);
-            _frameQuota = 0;
-        }
+        GiveReply(_frameQuota);
+        _frameQuota = 0;
     }
 
     /// <summary>Waits for quota for a long reply to a short frame. A short reply needs no quota.</summary>

@@ -119,15 +119,15 @@ internal sealed class DataConnection : IAsyncDisposable
     private async Task ReadAsync()
     {
         _deadline.Arm("proof of an instance key", _hsm.Limits.ProofWithin);
-        var singleRequests = 0; // Reads in a row with one request each. They show a client with only one caller.
-        while (await _socket.WaitAsync(mayPoll: singleRequests == SingleCallerReads))
+        var singleRequestReads = 0; // A long run of them shows a client with only one caller.
+        while (await _socket.WaitAsync(mayPoll: singleRequestReads == SingleCallerReads))
         {
             var batchBytes = _hsm.Limits.BatchOf(_socket) + Frames.PrefixSize;
             _input.MaxExpected = batchBytes;
             _replies.Output.MaxExpected = batchBytes;
             _socket.Read(_input, _memory.ReadLimit);
             var requests = await ServeInputAsync();
-            singleRequests = requests == 1 ? Math.Min(singleRequests + 1, SingleCallerReads) : 0;
+            singleRequestReads = requests == 1 ? Math.Min(singleRequestReads + 1, SingleCallerReads) : 0;
             if (_peer.Ending is not null)
             {
                 return;
@@ -141,7 +141,7 @@ internal sealed class DataConnection : IAsyncDisposable
         }
     }
 
-    // Serves all complete frames, and returns their number.
+    // Serves all complete frames, and returns their number. If too many requests run, it waits for one and continues.
     private async ValueTask<ulong> ServeInputAsync()
     {
         ulong requests = 0;
@@ -268,15 +268,15 @@ internal sealed class DataConnection : IAsyncDisposable
         }
 
         // Functions that only set up the connection are served on the loop, even if this HSM is behind the store.
-        var setsUp = _peer.Caller is null || head.Function is Function.ConnectLocalSocket or Function.MoveToLocalSocket;
-        var isEchoWithFullLog = !setsUp && head.Function == Function.Echo && !_hsm.Module.Audit.Admits;
-        if (isEchoWithFullLog && _hsm.Redirection.RedirectEcho(_peer.Version) is { } elsewhere)
+        var isSetup = _peer.Caller is null || head.Function is Function.ConnectLocalSocket or Function.MoveToLocalSocket;
+        var isEchoWithFullLog = !isSetup && head.Function == Function.Echo && !_hsm.Module.Audit.Admits;
+        if (isEchoWithFullLog && _hsm.Redirection.RedirectEcho(_peer.Version) is { } redirection)
         {
-            _exchange.Refuse(elsewhere);
+            _exchange.Refuse(redirection);
             return true;
         }
 
-        var isCurrent = setsUp || _hsm.Module.IsCurrent(new Position(head.Epoch, head.Sequence));
+        var isCurrent = isSetup || _hsm.Module.IsCurrent(new Position(head.Epoch, head.Sequence));
         var replyBytes = function.ReplyBytes(_exchange);
         if (function.IsDeferred || !isCurrent || replyBytes > _hsm.Limits.SmallFrame)
         {
@@ -290,7 +290,7 @@ internal sealed class DataConnection : IAsyncDisposable
 
         // Wait only for events that this thread logs. Other requests of the same instance log events on other threads. A signature must not
         // wait for the disk because a key is wrapped at the same time.
-        var markBefore = AuditRequests.MarkOfThread;
+        var auditMarkBefore = AuditRequests.MarkOfThread;
         try
         {
             var served = function.ServeAsync(_exchange, _stopping);
@@ -307,7 +307,7 @@ internal sealed class DataConnection : IAsyncDisposable
             _exchange.RefuseAfterFailure();
         }
 
-        _repliesReportEvents |= AuditRequests.MarkOfThread != markBefore;
+        _repliesReportEvents |= AuditRequests.MarkOfThread != auditMarkBefore;
         return true;
     }
 

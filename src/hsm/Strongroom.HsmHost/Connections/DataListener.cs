@@ -87,12 +87,12 @@ internal sealed class DataListener : IAsyncDisposable
             return;
         }
 
-        var presented = _presented;
-        using var socket = new ClientSocket(accepted, presented.Tls, _clients.AsksForCertificate);
+        var certificate = _presented;
+        using var socket = new ClientSocket(accepted, certificate.Tls, _clients.AsksForCertificate);
         place.Socket = socket;
-        await using var atStop = stopping.Register(socket.EndInput);
+        await using var endInputAtStop = stopping.Register(socket.EndInput);
         await using var atAbort = _aborting.Token.Register(socket.Abort);
-        if (await ShakeHandsAsync(socket, presented) is not { } client)
+        if (await ShakeHandsAsync(socket, certificate) is not { } client)
         {
             return;
         }

@@ -14,7 +14,7 @@ internal sealed class LimitCounters(string name, int max)
 
     public int Used { get; set; }
 
-    /// <summary>Counts a new connection that has met the limit.</summary>
+    /// <summary>Counts a connection that arrived at the limit: it either evicted another one or was refused.</summary>
     public void Count(bool isEvicted) => Interlocked.Increment(ref isEvicted ? ref _evicted : ref _refused);
 
     public LimitUse Read() => LimitUse.Of(name, (Used, max, Interlocked.Read(ref _evicted), Interlocked.Read(ref _refused)));

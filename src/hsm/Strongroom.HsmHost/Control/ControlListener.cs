@@ -83,15 +83,15 @@ internal sealed class ControlListener : IAsyncDisposable
     // requests would take all connections, and the HSM would seem to hang.
     private static async Task WhileConnectedAsync(Socket connection, Func<CancellationToken, Task> answer, CancellationToken stopping)
     {
-        using var wanted = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        var answering = answer(wanted.Token);
+        using var cancelAnswer = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        var answering = answer(cancelAnswer.Token);
         while (!answering.IsCompleted)
         {
             await answering.WaitAsync(CallerCheckInterval, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var hasCallerLeft = !answering.IsCompleted && connection.Poll(0, SelectMode.SelectRead) && connection.Available == 0;
             if (hasCallerLeft)
             {
-                await wanted.CancelAsync();
+                await cancelAnswer.CancelAsync();
                 throw new IOException("The caller has left.");
             }
         }
@@ -157,9 +157,10 @@ internal sealed class ControlListener : IAsyncDisposable
 
         try
         {
+            // The audit event of a repair contains the request's statement, so it needs more room in the log.
             var textBytes = head.Function == Function.ApproveRepair ? frameBytes : 0;
-            using var room = NeedsRoom(head.Function) ? _hsm.ReserveEventRoom(textBytes) : EventRoom.Unneeded;
-            if (room is null)
+            using var auditRoom = NeedsRoom(head.Function) ? _hsm.ReserveEventRoom(textBytes) : EventRoom.Unneeded;
+            if (auditRoom is null)
             {
                 Refuse(Refusals.AuditFull);
                 return;

@@ -5,7 +5,7 @@ using Strongroom.Files;
 
 namespace Strongroom.HsmHost.Control;
 
-/// <summary>Sends requests from strongroom-hsm itself to a running HSM. These are the requests that contain a passphrase or shares.</summary>
+/// <summary>Sends strongroom-hsm's own requests, which contain a passphrase or shares, to a running HSM.</summary>
 internal static class OwnRequests
 {
     /// <summary>Sends a request to the HSM that runs on a state directory, and waits for the answer.</summary>
@@ -49,10 +49,10 @@ internal static class OwnRequests
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : struct, IWireFields<TReply>
     {
-        var request = new FrameBuffer();
-        new FrameWriter().Request<TRequest, TReply>(request, id: 1, epoch: 0, sequence: 0, fields);
-        await stream.WriteAsync(request.Written);
-        request.Wipe();
+        var requestFrame = new FrameBuffer();
+        new FrameWriter().Request<TRequest, TReply>(requestFrame, id: 1, epoch: 0, sequence: 0, fields);
+        await stream.WriteAsync(requestFrame.Written);
+        requestFrame.Wipe();
         var input = PipeReader.Create(stream);
         while (true)
         {

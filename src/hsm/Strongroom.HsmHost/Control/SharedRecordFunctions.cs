@@ -17,7 +17,8 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
 
     private string NotServing => $"the HSM is {running.State.ToString().ToLowerInvariant()}";
 
-    // The servers ask every second. A refusal would write a line into the log each time, so the reply has the cause.
+    // Returns a page of records, or none if the caller has the current version. A failure is reported in the reply:
+    // the servers ask every second, and each refusal would be logged.
     public async Task<ReadSharedRecordsReply> ReadAsync(ReadSharedRecordsRequest request, CancellationToken cancel)
     {
         if (Serving is not { } module)

@@ -10,7 +10,7 @@ internal sealed class TrailFunctions(RunningHsm running)
 {
     private const int MaxDepartures = 1000;
 
-    // A refusal would write a line into the log at each attempt, so the reply has the cause.
+    // Stores and signs a checkpoint of a trail. A failure is reported in the reply, because each refusal is logged.
     public async Task<AnchorTrailReply> AnchorAsync(AnchorTrailRequest request, CancellationToken cancel)
     {
         if (running is not { State: HsmState.Active, Cluster: { } cluster, Identity: { } identity })
@@ -25,9 +25,13 @@ internal sealed class TrailFunctions(RunningHsm running)
         }
 
         var anchor = added.Value;
-        var id = cluster.Identity.Cluster.Value;
-        var signature = identity.AuditSigner.Sign(AuditHead.SignedBytes(id, anchor.Log, 0, anchor.Sequence, anchor.Chain, anchor.Time));
-        return new(Cause: "", anchor.Previous.ToArray(), new AuditHead(id, anchor.Log, 0, anchor.Sequence, anchor.Chain, anchor.Time, signature).ToJson());
+        var clusterId = cluster.Identity.Cluster.Value;
+        var signature = identity.AuditSigner.Sign(AuditHead.SignedBytes(clusterId, anchor.Log, 0, anchor.Sequence, anchor.Chain, anchor.Time));
+        return new(
+            Cause: "",
+            anchor.Previous.ToArray(),
+            new AuditHead(clusterId, anchor.Log, 0, anchor.Sequence, anchor.Chain, anchor.Time, signature).ToJson()
+        );
     }
 
     public async Task<ListTrailsReply> ListAsync(CancellationToken cancel)

@@ -47,10 +47,10 @@ public static partial class ClosedStart
     public static IReadOnlyDictionary<string, string> CleanEnvironment()
     {
         var clean = new Dictionary<string, string>();
-        foreach (var (name, value) in Allowed)
+        foreach (var (name, requiredValue) in Allowed)
         {
             var inherited = name == RuntimeVariable ? Runtime : Environment.GetEnvironmentVariable(name);
-            if ((value ?? inherited) is { } text)
+            if ((requiredValue ?? inherited) is { } text)
             {
                 clean[name] = text;
             }
@@ -77,14 +77,14 @@ public static partial class ClosedStart
             }
         }
 
-        return environment switch
+        if (!environment.Contains("DOTNET_EnableDiagnostics"))
         {
-            _ when !environment.Contains("DOTNET_EnableDiagnostics") =>
-                "the environment variable DOTNET_EnableDiagnostics must be 0: the diagnostic socket would let any program of this user in",
-            _ when !environment.Contains(FreedMemory.Tunables) =>
-                $"the environment variable {FreedMemory.Tunables} must be {FreedMemory.WithoutThreadCaches}: malloc would keep freed pieces of keys in its per-thread caches",
-            _ => null,
-        };
+            return "the environment variable DOTNET_EnableDiagnostics must be 0: the diagnostic socket would let any program of this user in";
+        }
+
+        return environment.Contains(FreedMemory.Tunables)
+            ? null
+            : $"the environment variable {FreedMemory.Tunables} must be {FreedMemory.WithoutThreadCaches}: malloc would keep freed pieces of keys in its per-thread caches";
     }
 
     /// <summary>Checks the environment and protects the process.</summary>
@@ -124,13 +124,12 @@ public static partial class ClosedStart
         }
         catch (UnauthorizedAccessException)
         {
-            // A program that its user can't read starts undumpable, and then only root can open that file. See proc_pid_stat(5) for the fields 50 and 51.
-            const int FirstAfterName = 3;
-            const int EnvironmentStart = 50;
+            // Only root can open that file if the user can't read the program. So read the environment from memory.
+            // The fields 50 and 51 of proc_pid_stat(5) are its start and end address. Field 3 follows "(name) ".
             var status = File.ReadAllText("/proc/self/stat");
-            var bounds = status[(status.LastIndexOf(')') + 2)..].Split(' ')[(EnvironmentStart - FirstAfterName)..];
-            var start = nuint.Parse(bounds[0], CultureInfo.InvariantCulture);
-            var end = nuint.Parse(bounds[1], CultureInfo.InvariantCulture);
+            var fieldsFromThird = status[(status.LastIndexOf(')') + 2)..].Split(' ');
+            var start = nuint.Parse(fieldsFromThird[50 - 3], CultureInfo.InvariantCulture);
+            var end = nuint.Parse(fieldsFromThird[51 - 3], CultureInfo.InvariantCulture);
             return Encoding.UTF8.GetString((byte*)start, checked((int)(end - start)));
         }
     }

@@ -31,7 +31,7 @@ internal sealed partial class InstalledProgram(string path)
         return new(open(path, PathOnly | CloseOnExec), ownsHandle: true);
     }
 
-    /// <summary>Whether the path still leads to the result of <see cref="Pin"/>.</summary>
+    /// <summary>Whether the file that <see cref="Pin"/> opened is still at the path, and was not replaced.</summary>
     public bool IsStill(SafeFileHandle pinned) => new FileInfo($"/proc/self/fd/{pinned.DangerousGetHandle()}").LinkTarget == path;
 
     /// <summary>Returns how a user other than root could get a key that this program receives. Returns null if nobody could.</summary>
@@ -41,8 +41,8 @@ internal sealed partial class InstalledProgram(string path)
         string[] folders = ClosedStart.Runtime is { } runtime ? [folder, runtime] : [folder];
         string[] fipsFiles = fips is null ? [] : [fips.Module, fips.Config];
         var inFolders = folders.Select(RootOnlyFiles.FindChangeableIn);
-        var changeable = inFolders.Concat(fipsFiles.Select(RootOnlyFiles.FindChangeable));
-        if (changeable.FirstOrDefault(found => found is not null) is { } file)
+        var changeable = inFolders.Concat(fipsFiles.Select(RootOnlyFiles.FindChangeable)).OfType<string>();
+        if (changeable.FirstOrDefault() is { } file)
         {
             return $"users other than root can change {file}";
         }
@@ -66,8 +66,8 @@ internal sealed partial class InstalledProgram(string path)
     public async Task<Version> TryStartAsync(string stateDirectory, FipsSettings? fips, CancellationToken cancel)
     {
         // The module is not taken from hsm.json, because another one could print any version.
-        string[] module = fips is null ? [] : ["--fips-module", fips.Module, "--fips-config", fips.Config];
-        var start = new ProcessStartInfo(path, ["try-start", "--state", stateDirectory, .. module]);
+        string[] fipsOptions = fips is null ? [] : ["--fips-module", fips.Module, "--fips-config", fips.Config];
+        var start = new ProcessStartInfo(path, ["try-start", "--state", stateDirectory, .. fipsOptions]);
         start.Environment.Clear();
         foreach (var (name, value) in ClosedStart.CleanEnvironment())
         {

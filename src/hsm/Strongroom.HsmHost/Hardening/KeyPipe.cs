@@ -13,19 +13,19 @@ internal static partial class KeyPipe
 
     private const int SetDescriptorFlags = 2;
 
-    /// <summary>Returns the end for reading. No child process inherits it.</summary>
+    /// <summary>Writes key and text into a new pipe. Returns its read end, which no child process inherits.</summary>
     public static SafeFileHandle Fill(ReadOnlySpan<byte> key, string text)
     {
-        var rest = Encoding.UTF8.GetBytes(text);
-        if (key.Length + rest.Length > MaxLength)
+        var textBytes = Encoding.UTF8.GetBytes(text);
+        if (key.Length + textBytes.Length > MaxLength)
         {
             throw new IOException("the pipe for the root key can't be created");
         }
 
         SafeFileHandle.CreateAnonymousPipe(out var readEnd, out var writeEnd);
-        using var input = new FileStream(writeEnd, FileAccess.Write, bufferSize: 0);
-        input.Write(key);
-        input.Write(rest);
+        using var writer = new FileStream(writeEnd, FileAccess.Write, bufferSize: 0);
+        writer.Write(key);
+        writer.Write(textBytes);
         return readEnd;
     }
 
@@ -33,18 +33,18 @@ internal static partial class KeyPipe
     public static int PassOn(int descriptor) =>
         fcntl(descriptor, SetDescriptorFlags, 0) == 0 ? descriptor : throw new IOException($"fcntl: {Marshal.GetLastPInvokeErrorMessage()}");
 
-    /// <summary>Empties and closes a pipe that <see cref="PassOn"/> has kept open. Returns null if it has too few bytes.</summary>
+    /// <summary>Reads the key, closes the pipe, and returns the text after the key. Null if the key is cut.</summary>
     public static string? Drain(int descriptor, Span<byte> key)
     {
-        using var output = new FileStream(new SafeFileHandle(descriptor, ownsHandle: true), FileAccess.Read, bufferSize: 0);
-        if (output.ReadAtLeast(key, key.Length, throwOnEndOfStream: false) < key.Length)
+        using var reader = new FileStream(new SafeFileHandle(descriptor, ownsHandle: true), FileAccess.Read, bufferSize: 0);
+        if (reader.ReadAtLeast(key, key.Length, throwOnEndOfStream: false) < key.Length)
         {
             CryptographicOperations.ZeroMemory(key);
             return null;
         }
 
         var text = new byte[MaxLength];
-        return Encoding.UTF8.GetString(text, 0, output.ReadAtLeast(text, text.Length, throwOnEndOfStream: false));
+        return Encoding.UTF8.GetString(text, 0, reader.ReadAtLeast(text, text.Length, throwOnEndOfStream: false));
     }
 
     [LibraryImport("libc", SetLastError = true)]

@@ -18,7 +18,7 @@ internal static class Restart
             return;
         }
 
-        // An emulator, as on Apple's processors, can put itself before the program in the command line.
+        // Keep only the program's own arguments: an emulator, as on Apple's processors, can put its name before them.
         var arguments = File.ReadAllText("/proc/self/cmdline").Split('\0')[..^1];
         if (Path.GetFileName(Environment.ProcessPath) != "dotnet") // The dotnet host needs its own arguments too.
         {

@@ -7,9 +7,7 @@ internal sealed record CertificateExpiry(string Name, string Subject, DateTimeOf
 {
     private static readonly int[] WarningDays = [7, 30, 60, 90];
 
-    /// <summary>
-    /// Returns 7, 30, 60 or 90 if the certificate expires within that many days, and 7 if it has already expired. Otherwise returns 0.
-    /// </summary>
+    /// <summary>Returns the first of 7, 30, 60 and 90 days within which it expires (7 if expired), or 0.</summary>
     public int Warning(DateTimeOffset now) => WarningDays.FirstOrDefault(days => NotAfter - now < TimeSpan.FromDays(days));
 
     /// <summary>Returns the certificates in a PEM text, which may be empty.</summary>

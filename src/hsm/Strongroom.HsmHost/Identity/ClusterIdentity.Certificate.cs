@@ -46,7 +46,7 @@ internal sealed partial class ClusterIdentity
         var installed = new ClusterCertificate(isForNextKey ? nextKey!.Value : default, Pem.Certificate(certificate), anchorPem);
         lock (_changing)
         {
-            PrepareRenewal(installed, identity, now)?.Dispose(); // Take opens the new key again.
+            PrepareRenewal(installed, identity, now)?.Dispose(); // The new key is opened again after publishing.
         }
 
         var published = await publish(installed.Certificate, installed.CustomerCa, isForNextKey ? nextKey : null);
@@ -128,10 +128,9 @@ internal sealed partial class ClusterIdentity
         return key.IsKeyOf(certificate);
     }
 
-    // Writes everything that a renewal replaces into one item. This is the cluster's certificate, followed by the customer's CA. If the
-    // cluster gets a new key, the item also contains the request, the HSM's statement about the key, and the key. Then a zero byte ends
-    // each text before the key.
-    // Returns the new key, or null if the key stays the same.
+    // Writes everything that a renewal replaces into one file. Returns the new key, or null if the key stays the same.
+    // Format: the cluster's certificate and the customer's CA. With a new key, these follow:
+    // \0 request \0 the HSM's certificate for the key \0 key.
     private ClusterTlsKey? PrepareRenewal(ClusterCertificate stored, HardwareIdentity identity, DateTimeOffset now)
     {
         var certificates = Encoding.ASCII.GetBytes(stored.Certificate + stored.CustomerCa);
@@ -149,9 +148,9 @@ internal sealed partial class ClusterIdentity
             throw new StoreDamagedException("the cluster's certificate", "it is not for the key beside it");
         }
 
-        using var statement = identity.Certify(certificate.SubjectName, key.PublicKey, now);
+        using var hsmCertificate = identity.Certify(certificate.SubjectName, key.PublicKey, now);
         var request = key.Request(certificate.SubjectName);
-        byte[] texts = [.. certificates, .. Encoding.ASCII.GetBytes($"\0{request}\0{Pem.Certificate(statement)}\0")];
+        byte[] texts = [.. certificates, .. Encoding.ASCII.GetBytes($"\0{request}\0{Pem.Certificate(hsmCertificate)}\0")];
         using var encoded = key.Encode();
         using var renewal = SecretBuffer.Allocate(texts.Length + encoded.Length);
         texts.CopyTo(renewal.Span);

@@ -6,10 +6,7 @@ using Strongroom.Store.Sealing;
 
 namespace Strongroom.HsmHost.Identity;
 
-/// <summary>
-/// Everything that makes an HSM a member of a cluster: the cluster's id, its key pair for TLS, its certificate, and the cluster keys, under
-/// which everything is encrypted.
-/// </summary>
+/// <summary>A cluster's id, TLS key pair and certificate, and the cluster keys, which encrypt all its data.</summary>
 internal sealed partial class ClusterIdentity : IDisposable
 {
     /// <summary>The file with the cluster's certificate from the customer's CA. Public.</summary>
@@ -86,10 +83,7 @@ internal sealed partial class ClusterIdentity : IDisposable
         return isComplete;
     }
 
-    /// <summary>
-    /// Creates the keys and requests of a new cluster. They take effect when <see cref="Complete"/> is called. Until then,
-    /// <see cref="Discard"/> can remove them.
-    /// </summary>
+    /// <summary>Creates a new cluster's keys and requests. Then call <see cref="Complete"/> or Discard.</summary>
     /// <exception cref="IdentityException">The cluster's id is not valid, or the HSM has no hardware certificates yet.</exception>
     public static ClusterIdentity Draw(StateDirectory state, RootKey root, HardwareIdentity identity, string cluster, string mode, DateTimeOffset now)
     {
@@ -118,15 +112,16 @@ internal sealed partial class ClusterIdentity : IDisposable
     public static void Discard(StateDirectory state) =>
         state.Remove(ClusterTlsKey.Item, EpochKeyItem.Name, TokenKeyItem.Name, CsrItem, HsmCertificateItem, CertificateItem, AnchorItem);
 
+    /// <summary>Loads the identity from the state directory, and finishes any interrupted renewal.</summary>
     /// <exception cref="StateException">An item is missing or was changed.</exception>
     public static ClusterIdentity Open(StateDirectory state, RootKey root)
     {
         var creation = CreationItem.Read(state, root);
-        string[] renewed = [.. WriteRenewal(state, root), .. IdentityRenewal.Finish(state, root)];
-        creation.RequireSameFiles(state, renewed);
+        string[] renewedFiles = [.. WriteRenewal(state, root), .. IdentityRenewal.Finish(state, root)];
+        creation.RequireSameFiles(state, renewedFiles);
         var opened = new ClusterIdentity(state, root, creation.Cluster, ClusterTlsKey.Read(state, root), EpochKeyItem.Read(state, root, creation.Cluster));
-        var isOfEarlierVersion = !creation.IsWhole;
-        if (renewed.Length > 0 || isOfEarlierVersion || (!creation.IsClaimed && opened.IsInitialized))
+        var needsNewDigests = renewedFiles.Length > 0 || !creation.IsWhole;
+        if (needsNewDigests || (!creation.IsClaimed && opened.IsInitialized))
         {
             opened.Complete(); // Updates the item's format, or finishes a change that was interrupted.
             state.Remove(RenewalItem, IdentityRenewal.Item);
@@ -153,7 +148,7 @@ internal sealed partial class ClusterIdentity : IDisposable
         RootKey root,
         HardwareIdentity identity,
         StoreClusterId cluster,
-        Func<string, SecretBuffer> read,
+        Func<string, SecretBuffer> readItem,
         DateTimeOffset now
     )
     {
@@ -162,16 +157,16 @@ internal sealed partial class ClusterIdentity : IDisposable
             throw new StateException($"{cluster} is not a cluster id");
         }
 
-        using var tlsKey = read(BackupReader.TlsKey);
-        using var keys = read(BackupReader.ClusterKey);
-        using var certificate = read(BackupReader.Certificate);
-        using var anchor = read(BackupReader.TrustAnchor);
+        using var tlsKey = readItem(BackupReader.TlsKey);
+        using var keys = readItem(BackupReader.ClusterKey);
+        using var certificate = readItem(BackupReader.Certificate);
+        using var anchor = readItem(BackupReader.TrustAnchor);
         var key = ClusterTlsKey.Import(state, root, tlsKey.Span);
         state.WriteSealed(root, EpochKeyItem.Name, keys.Span);
         state.WriteText(AnchorItem, System.Text.Encoding.UTF8.GetString(anchor.Span));
         state.WriteText(CertificateItem, System.Text.Encoding.UTF8.GetString(certificate.Span));
-        using var claimed = Pem.OneCertificate(state.ReadText(CertificateItem), CertificateItem);
-        CertifyAsHsm(state, identity, claimed.SubjectName, key, now);
+        using var clusterCertificate = Pem.OneCertificate(state.ReadText(CertificateItem), CertificateItem);
+        CertifyAsHsm(state, identity, clusterCertificate.SubjectName, key, now);
         return new ClusterIdentity(state, root, cluster, key, EpochKeyItem.Read(state, root, cluster));
     }
 

@@ -25,7 +25,6 @@ internal sealed class ClusterTlsKey(EvpKey pair) : IDisposable
     /// <summary>Generates a key pair without storing it. Use <see cref="Seal"/> to encrypt it for the store.</summary>
     public static ClusterTlsKey DrawNext() => new(EvpKey.GenerateEc(EcCurve.P256));
 
-    /// <summary>Generates and stores the key pair of a new cluster.</summary>
     public static ClusterTlsKey Draw(StateDirectory state, RootKey root)
     {
         var key = EvpKey.GenerateEc(EcCurve.P256);

@@ -48,16 +48,22 @@ internal static class CustomerCa
         return anchors;
     }
 
-    /// <summary>Checks that a certificate is valid now under the customer's CA.</summary>
+    /// <summary>Creates a chain that trusts only this root, and never uses the network.</summary>
+    public static X509Chain CreateOfflineChain(X509Certificate2 root)
+    {
+        var chain = new X509Chain();
+        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        chain.ChainPolicy.CustomTrustStore.Add(root);
+        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+        chain.ChainPolicy.DisableCertificateDownloads = true;
+        return chain;
+    }
+
     /// <exception cref="IdentityException">The certificate is not valid. The message says why.</exception>
     public static void RequireHolds(X509Certificate2 certificate, X509Certificate2Collection anchors, DateTimeOffset now)
     {
-        using var chain = new X509Chain();
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.CustomTrustStore.Add(anchors[^1]);
+        using var chain = CreateOfflineChain(anchors[^1]);
         chain.ChainPolicy.ExtraStore.AddRange(anchors.Take(anchors.Count - 1).ToArray());
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.DisableCertificateDownloads = true;
         chain.ChainPolicy.VerificationTime = now.UtcDateTime;
         if (!chain.Build(certificate))
         {
@@ -104,12 +110,8 @@ internal static class CustomerCa
     {
         using var rsa = anchor.GetRSAPublicKey();
         using var ec = anchor.GetECDsaPublicKey();
-        var isSupported = (rsa, ec) switch
-        {
-            ({ } key, _) => key.KeySize is 2048 or 3072 or 4096,
-            (_, { } key) => Curves.Contains(key.ExportParameters(includePrivateParameters: false).Curve.Oid.Value ?? ""),
-            _ => false,
-        };
+        var curve = ec?.ExportParameters(includePrivateParameters: false).Curve.Oid.Value ?? "";
+        var isSupported = rsa?.KeySize is 2048 or 3072 or 4096 || Curves.Contains(curve);
         if (!isSupported)
         {
             throw new IdentityException($"{anchor.Subject} has a key that is not RSA 2048, 3072, 4096 or ECDSA P-256, P-384, P-521");

@@ -4,10 +4,7 @@ using Strongroom.Store.Sealing;
 
 namespace Strongroom.HsmHost.Identity;
 
-/// <summary>
-/// The cluster keys in the format of an HSM's state directory and of backups. For each epoch, oldest first, it contains the epoch's number
-/// in 8 bytes and its key. The item is encrypted.
-/// </summary>
+/// <summary>The encrypted cluster keys of an HSM or backup: pairs of 8-byte epoch and key, oldest first.</summary>
 internal static class EpochKeyItem
 {
     public const string Name = "cluster-key.sealed";
@@ -36,7 +33,7 @@ internal static class EpochKeyItem
     /// <exception cref="StateException">The item is missing or was changed.</exception>
     public static ClusterKeys Read(StateDirectory state, RootKey root, StoreClusterId cluster) => Read(state.ReadSealed(root, Name), cluster, state.File(Name));
 
-    /// <param name="storedKeys">The stored keys. This method disposes them.</param>
+    /// <summary>Parses the pairs of epoch and key, and disposes <paramref name="storedKeys"/>.</summary>
     public static ClusterKeys Read(SecretBuffer storedKeys, StoreClusterId cluster, string path)
     {
         using var record = storedKeys;

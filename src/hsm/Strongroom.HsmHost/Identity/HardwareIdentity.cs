@@ -27,7 +27,6 @@ internal sealed class HardwareIdentity(StateDirectory state, EvpKey key) : IDisp
     /// <summary>The file with the manufacturer's certificate. Public.</summary>
     public const string ManufacturerItem = "manufacturer-hardware.crt";
 
-    /// <summary>Signs the heads of the audit log.</summary>
     public IdentitySigner AuditSigner => new(key);
 
     /// <summary>The public key as SubjectPublicKeyInfo.</summary>
@@ -79,7 +78,7 @@ internal sealed class HardwareIdentity(StateDirectory state, EvpKey key) : IDisp
         var name = new X500DistinguishedNameBuilder();
         name.AddCommonName(NameOf(state.Hsm.Hsm));
 
-        // A ceremony copies only the name and the key of a request. So the name contains what the ceremony certifies besides the key.
+        // The identity CAs copy only a request's subject and key. So the TPM and the FIPS module go into the subject.
         if (RootFile.Find(state.Path)?.Tpm is { } tpm)
         {
             name.Add(Description, $"TPM key SHA-256 {Convert.ToHexStringLower(SHA256.HashData(TpmIdentity.PublicKey(tpm, state.Hsm.Hsm)))}");
@@ -110,7 +109,6 @@ internal sealed class HardwareIdentity(StateDirectory state, EvpKey key) : IDisp
         return new HardwareIdentity(state, EvpKey.FromPkcs8(encoded.Span) ?? throw new StateException($"{KeyItem} holds no key"));
     }
 
-    /// <summary>Installs the two certificates from the ceremony.</summary>
     /// <exception cref="IdentityException">The certificates do not fit this HSM or each other, or the HSM already has certificates.</exception>
     public void Install(string ownerPem, string manufacturerPem, DateTimeOffset now)
     {
@@ -167,7 +165,7 @@ internal sealed class HardwareIdentity(StateDirectory state, EvpKey key) : IDisp
     public X509Certificate2 Certify(X500DistinguishedName subject, PublicKey clusterKey, DateTimeOffset now) =>
         Certify(subject, clusterKey, OwnerCertificate, ManufacturerCertificate, now);
 
-    /// <summary>The same, under hardware certificates that are not installed yet.</summary>
+    /// <summary>Certifies a cluster's key under the given hardware certificates, which need not be installed.</summary>
     public X509Certificate2 Certify(X500DistinguishedName subject, PublicKey clusterKey, string ownerPem, string manufacturerPem, DateTimeOffset now)
     {
         using var owner = Pem.OneCertificate(ownerPem, OwnerItem);
@@ -187,11 +185,11 @@ internal sealed class HardwareIdentity(StateDirectory state, EvpKey key) : IDisp
         Span<byte> serial = stackalloc byte[16];
         RandomSource.Fill(serial);
         serial[0] = (byte)((serial[0] & 0x7F) | 0x40); // Make the serial number positive, and always 16 bytes long (RFC 5280 4.1.2.2).
-        var end = owner.NotAfter < manufacturer.NotAfter ? owner.NotAfter : manufacturer.NotAfter;
+        var notAfter = owner.NotAfter < manufacturer.NotAfter ? owner.NotAfter : manufacturer.NotAfter;
 
         // An HSM whose hardware certificates have expired must still be able to take over the cluster's next key.
-        var start = now.AddMinutes(-5) < end ? now.AddMinutes(-5) : new DateTimeOffset(end).AddMinutes(-5);
-        return request.Create(owner.SubjectName, signatures, start, end, serial);
+        var notBefore = now.AddMinutes(-5) < notAfter ? now.AddMinutes(-5) : new DateTimeOffset(notAfter).AddMinutes(-5);
+        return request.Create(owner.SubjectName, signatures, notBefore, notAfter, serial);
     }
 
     public void Dispose() => key.Dispose();

@@ -13,7 +13,7 @@ internal static class IdentityRenewal
 
     private static readonly string[] Files = [HardwareIdentity.OwnerItem, HardwareIdentity.ManufacturerItem, ClusterIdentity.HsmCertificateItem];
 
-    /// <summary>Stores the three certificates, each in PEM.</summary>
+    /// <summary>Stores the three new certificates (PEM) in one file, for <see cref="Finish"/> to install.</summary>
     public static void Begin(StateDirectory state, RootKey root, string owner, string manufacturer, string statement) =>
         state.WriteSealed(root, Item, Encoding.ASCII.GetBytes(owner + manufacturer + statement));
 

@@ -3,10 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Strongroom.HsmHost.Identity;
 
-/// <summary>
-/// Signs X.509 requests and certificates with a key that stays in libcrypto. Uses ECDSA with SHA-256 on P-256, and with SHA-384 on P-384
-/// (RFC 5758).
-/// </summary>
+/// <summary>Signs X.509 requests and certificates with ECDSA (RFC 5758). The key stays in libcrypto.</summary>
 internal sealed class KeySignatures(EvpKey key) : X509SignatureGenerator
 {
     // The AlgorithmIdentifiers from RFC 5758 3.2. ECDSA has no parameters.

@@ -13,9 +13,9 @@ internal static class Pem
     /// <exception cref="IdentityException">The text contains no certificate, or more than one.</exception>
     public static X509Certificate2 OneCertificate(string pem, string what) => Certificates(pem, what, 1)[0];
 
-    /// <summary>Reads 1 to <paramref name="most"/> certificates.</summary>
+    /// <summary>Reads 1 to <paramref name="maxCount"/> certificates.</summary>
     /// <exception cref="IdentityException">The text contains no certificate, too many, or something else.</exception>
-    public static X509Certificate2Collection Certificates(string pem, string what, int most)
+    public static X509Certificate2Collection Certificates(string pem, string nameInMessages, int maxCount)
     {
         var certificates = new X509Certificate2Collection();
         var rest = pem.AsSpan();
@@ -23,12 +23,12 @@ internal static class Pem
         {
             if (!rest[fields.Label].SequenceEqual("CERTIFICATE"))
             {
-                throw new IdentityException($"{what} contains a PEM block that is not a certificate");
+                throw new IdentityException($"{nameInMessages} contains a PEM block that is not a certificate");
             }
 
-            if (certificates.Count == most)
+            if (certificates.Count == maxCount)
             {
-                throw new IdentityException($"{what} contains more than {most} certificate(s)");
+                throw new IdentityException($"{nameInMessages} contains more than {maxCount} certificate(s)");
             }
 
             try
@@ -37,12 +37,12 @@ internal static class Pem
             }
             catch (CryptographicException e)
             {
-                throw new IdentityException($"{what} can't be read: {e.Message}");
+                throw new IdentityException($"{nameInMessages} can't be read: {e.Message}");
             }
 
             rest = rest[fields.Location.End..];
         }
 
-        return certificates.Count > 0 ? certificates : throw new IdentityException($"{what} contains no PEM certificate");
+        return certificates.Count > 0 ? certificates : throw new IdentityException($"{nameInMessages} contains no PEM certificate");
     }
 }

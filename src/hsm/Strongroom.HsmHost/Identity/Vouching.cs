@@ -60,12 +60,12 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
     public (string Key, string NextKey, string Anchor) DescribeTrust()
     {
         // Read the next key before the certificate. A key that is installed meanwhile then appears in at least one of them.
-        var next = module.Membership.NextKey;
+        var sealedNextKey = module.Membership.NextKey;
         var stored = module.Membership.Certificate;
         using var certificate = Pem.OneCertificate(stored?.Certificate ?? cluster.Certificate, ClusterIdentity.CertificateItem);
-        using var nextKey = next is { } sealedKey ? ClusterTlsKey.OpenPair(cluster.Keys, sealedKey) : null;
-        var key = Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
-        return (key, nextKey?.Sha256 ?? "", stored?.CustomerCa ?? cluster.Anchor);
+        using var nextKey = sealedNextKey is { } sealedKey ? ClusterTlsKey.OpenPair(cluster.Keys, sealedKey) : null;
+        var keySha256 = Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
+        return (keySha256, nextKey?.Sha256 ?? "", stored?.CustomerCa ?? cluster.Anchor);
     }
 
     public IReadOnlyList<(CertificateExpiry Expiry, int Warning)> Expiries()

@@ -25,14 +25,14 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
             async () =>
             {
                 _ = running.Unsealed();
-                var asked = running.Unaccepted ?? throw new NotNowException("there is nothing to accept: the store matches what this HSM remembers");
-                if (asked.IsOfBackup)
+                var unaccepted = running.Unaccepted ?? throw new NotNowException("there is nothing to accept: the store matches what this HSM remembers");
+                if (unaccepted.IsOfBackup)
                 {
                     state.ReadInheritedSettings();
                 }
 
                 var wasAcceptedElsewhere = await running.TryFollowAsync(running.Root!, cancel);
-                if (!wasAcceptedElsewhere && await TryAcceptAsync(asked, waivesFipsProvider, running.Root!, credentials, cancel) is { } wrongAdmin)
+                if (!wasAcceptedElsewhere && await TryAcceptAsync(unaccepted, waivesFipsProvider, running.Root!, credentials, cancel) is { } wrongAdmin)
                 {
                     await PunishAsync(cancel);
                     return wrongAdmin;
@@ -40,15 +40,16 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
 
                 var position = running.Cluster?.Module.Position
                     ?? throw new NotNowException($"the store changed while it was being accepted: {running.WaitsFor.Text}");
-                return new AcceptStoreReply(asked.Head.Epoch, asked.Head.Sequence, position.Epoch);
+                return new AcceptStoreReply(unaccepted.Head.Epoch, unaccepted.Head.Sequence, position.Epoch);
             },
             cancel
         );
 
-    /// <summary>Makes the acceptance of a restored backup begin an epoch after this one. New backups then rank above those of abandoned histories.</summary>
+    /// <summary>Makes a restored backup, once accepted, continue in an epoch after the given one.</summary>
+    /// <remarks>New backups then rank above those of abandoned histories.</remarks>
     public Task SkipEpochsAsync(ulong last, CancellationToken cancel) =>
         steps.RunAsync(
-            () =>
+            async () =>
             {
                 if (last > StoreAcceptance.MaxSkippedEpoch)
                 {
@@ -59,15 +60,13 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
                 {
                     new StoreAcceptance(state, running.Root!).SkipEpochs(last);
                 }
-
-                return Task.CompletedTask;
             },
             cancel
         );
 
     /// <summary>Checks passwords before a procedure changes anything. See CheckAdmins in docs/reference/protocol.md.</summary>
-    /// <param name="copy">The path of a copy of the store. Empty: this HSM's own store.</param>
-    public async Task<Outcome> CheckAdminsAsync(IReadOnlyList<AdminCredential> credentials, string copy, CancellationToken cancel)
+    /// <param name="storeCopyPath">The path of a copy of the store. Empty: this HSM's own store.</param>
+    public async Task<Outcome> CheckAdminsAsync(IReadOnlyList<AdminCredential> credentials, string storeCopyPath, CancellationToken cancel)
     {
         // While the HSM serves, it ignores the copy, so that nobody can bypass the lockout with one.
         if (running is { State: HsmState.Active, Cluster: { } cluster } && await cluster.Module.FindStoreTroubleAsync(cancel) is null)
@@ -81,21 +80,22 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
             throw new NotNowException("this HSM is sealed, or waits for its store");
         }
 
-        if (copy is "" && running.Unaccepted is null)
+        if (storeCopyPath is "" && running.Unaccepted is null)
         {
             throw new NotNowException("this HSM does not serve");
         }
 
-        return await steps.RunAsync(() => CheckStoredAdminsAsync(credentials, copy, cancel), cancel);
+        return await steps.RunAsync(() => CheckStoredAdminsAsync(credentials, storeCopyPath, cancel), cancel);
     }
 
-    // A right password does not reset the delay. Otherwise one admin could guess the passwords of the others quickly.
-    private async Task<Outcome> CheckStoredAdminsAsync(IReadOnlyList<AdminCredential> credentials, string copy, CancellationToken cancel)
+    // Checks admins' passwords against a store that is not open, or a copy. A right password does not reset the delay:
+    // otherwise one admin could guess the others' passwords quickly.
+    private async Task<Outcome> CheckStoredAdminsAsync(IReadOnlyList<AdminCredential> credentials, string copyPath, CancellationToken cancel)
     {
         Outcome result;
         try
         {
-            var location = copy is "" ? new StoreLocation(state) : new StoreLocation(Path.GetFullPath(copy));
+            var location = copyPath is "" ? new StoreLocation(state) : new StoreLocation(Path.GetFullPath(copyPath));
             using var identity = ClusterIdentity.Open(state, running.Root!);
             await using var store = await location.OpenAsync(cancel);
             result = await StoredAdmins.CheckAsync(store, identity.Keys, credentials, cancel);
@@ -131,9 +131,9 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
 
     private static bool IsWrongAdmin(Cause? cause, int admins) => Enumerable.Range(0, admins).Any(index => cause == AdminRefusals.WrongAdmin(index));
 
-    // Returns the refusal if a name, a password or a second factor is wrong. Otherwise returns null.
+    // Checks the admins, records their acceptance, and opens the cluster. Returns a refusal only for wrong credentials.
     private async Task<Cause?> TryAcceptAsync(
-        Acceptance asked,
+        Acceptance unaccepted,
         bool waivesFipsProvider,
         RootKey root,
         IReadOnlyList<AdminCredential> credentials,
@@ -143,13 +143,13 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         var acceptance = new StoreAcceptance(state, root);
         try
         {
-            var proven = await acceptance.ProveAdminsAsync(asked, waivesFipsProvider, credentials, clock, cancel);
+            var proven = await acceptance.ProveAdminsAsync(unaccepted, waivesFipsProvider, credentials, clock, cancel);
             if (!proven.IsOk)
             {
                 return IsWrongAdmin(proven.Cause, credentials.Count) ? proven.Cause : throw new NotNowException(proven.Cause.ToString());
             }
         }
-        catch (DamagedRecordsException damage) when (damage.Acceptable!.Damaged != asked.Damaged)
+        catch (DamagedRecordsException damage) when (damage.Acceptable!.Damaged != unaccepted.Damaged)
         {
             // The admins knew that the store is older, but not yet that some of its records are damaged.
             running.WaitForAcceptance(damage.Acceptable!, damage.Message, root);
@@ -168,9 +168,9 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
 
         var admins = string.Join(", ", credentials.Select(credential => credential.Name).Distinct());
         guesses.Forgive();
-        acceptance.Keep(new(asked, admins, waivesFipsProvider));
+        acceptance.Keep(new(unaccepted, admins, waivesFipsProvider));
         await running.WhenPossibleAsync(() => running.OpenClusterAsync(root, cancel), cancel);
-        Log.Accepted(logger, admins, asked.Head.Epoch, asked.Head.Sequence, running.Cluster?.Module.Position.Epoch ?? 0);
+        Log.Accepted(logger, admins, unaccepted.Head.Epoch, unaccepted.Head.Sequence, running.Cluster?.Module.Position.Epoch ?? 0);
         return null;
     }
 }

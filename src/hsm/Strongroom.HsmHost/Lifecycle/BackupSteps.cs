@@ -6,7 +6,6 @@ using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
-/// <summary>Writes and restores backups.</summary>
 internal sealed class BackupSteps(StateDirectory state, RunningHsm running, ClusterBackups backups, SlowedGuesses guesses, StepRunner steps, ILogger logger)
 {
     private const int MaxKeysLogged = 20;
@@ -65,13 +64,13 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
             async () =>
             {
                 _ = running.Unsealed();
-                var found = await BackupInspection.RunAsync(request, running.Root!, cancel);
-                if (found is null)
+                var inspection = await BackupInspection.RunAsync(request, running.Root!, cancel);
+                if (inspection is null) // The passphrase or key file is wrong.
                 {
                     await guesses.PunishAsync(cancel);
                 }
 
-                return found;
+                return inspection;
             },
             cancel
         );

@@ -12,16 +12,9 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
     public Task<string> GetIdentityRequestAsync(CancellationToken cancel) => steps.RunAsync(() => Task.FromResult(running.Unsealed().Request), cancel);
 
     public Task InstallIdentityAsync(string owner, string manufacturer, CancellationToken cancel) =>
-        steps.RunAsync(
-            () =>
-            {
-                running.Unsealed().Install(owner, manufacturer, clock.GetUtcNow());
-                return Task.CompletedTask;
-            },
-            cancel
-        );
+        steps.RunAsync(async () => running.Unsealed().Install(owner, manufacturer, clock.GetUtcNow()), cancel);
 
-    /// <returns>The one-time activation code.</returns>
+    /// <summary>Creates a cluster's keys and store on this blank HSM. Returns the one-time activation code.</summary>
     public Task<string> CreateClusterAsync(string cluster, string mode, CancellationToken cancel) =>
         steps.RunAsync(
             async () =>
@@ -45,9 +38,9 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                 }
 
                 ClusterIdentity.Discard(state);
-                var generated = ClusterIdentity.Draw(state, root, identity, cluster, mode, clock.GetUtcNow());
-                var (created, code) = await new ClusterOpener(state, root, identity, clock, logger).CreateAsync(generated, clusterMode, cancel);
-                generated.Complete();
+                var clusterIdentity = ClusterIdentity.Draw(state, root, identity, cluster, mode, clock.GetUtcNow());
+                var (created, code) = await new ClusterOpener(state, root, identity, clock, logger).CreateAsync(clusterIdentity, clusterMode, cancel);
+                clusterIdentity.Complete();
                 running.Keep(created);
                 Log.ClusterCreated(logger, cluster, mode);
                 return code;
@@ -57,11 +50,11 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
 
     public Task<GetCertificatesReply> GetCertificatesAsync(CancellationToken cancel) =>
         steps.RunAsync(
-            () =>
+            async () =>
             {
                 var identity = running.Unsealed();
                 var cluster = running.Cluster?.Identity;
-                var certificates = new GetCertificatesReply(
+                return new GetCertificatesReply(
                     cluster?.Csr ?? "",
                     cluster?.HsmCertificate ?? "",
                     identity.OwnerCertificate,
@@ -69,12 +62,11 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                     cluster?.Certificate ?? "",
                     state.ReadText(ClusterIdentity.AnchorItem)
                 );
-                return Task.FromResult(certificates);
             },
             cancel
         );
 
-    /// <summary>Renews a certificate of this HSM or of its cluster.</summary>
+    /// <summary>Runs a renewal of this HSM's or its cluster's certificate as a step, if there is a cluster.</summary>
     public Task<T> RenewAsync<T>(Func<Renewals, Task<T>> renew, CancellationToken cancel) =>
         steps.RunAsync(
             () =>

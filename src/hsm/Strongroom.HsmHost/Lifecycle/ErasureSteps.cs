@@ -16,6 +16,7 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
     private const string ReceiptItem = "erased.receipt";
     private const string ErasingItem = "erasing.receipt";
 
+    /// <summary>Leaves the cluster, stops serving, and destroys this HSM's keys.</summary>
     /// <param name="hsm">The id of this HSM, to confirm the erasure.</param>
     /// <param name="cancel">Cancels the call before anything is destroyed.</param>
     /// <returns>The proof for <see cref="MembershipSteps.WithdrawAsync"/>.</returns>
@@ -36,10 +37,12 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
                     );
                 }
 
-                var left = running.Cluster is { } cluster ? await new Leaving(hsm, identity, cluster.Identity, cluster.Module).BeginAsync(cancel) : Outcome.Ok;
-                if (!left.IsOk)
+                var leaving = running.Cluster is { } cluster
+                    ? await new Leaving(hsm, identity, cluster.Identity, cluster.Module).BeginAsync(cancel)
+                    : Outcome.Ok;
+                if (!leaving.IsOk)
                 {
-                    return left.Cause;
+                    return leaving.Cause;
                 }
 
                 var receipt = await BeginErasureAsync(identity, hsm, cancel);
@@ -56,7 +59,7 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
             cancel
         );
 
-    /// <summary>Part of the start. It completes an interrupted erasure.</summary>
+    /// <summary>Stops the start of an erased HSM. It first completes the erasure if that was interrupted.</summary>
     public void RefuseIfErased()
     {
         if (state.Has(ErasingItem))
@@ -80,8 +83,8 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
         }
     }
 
-    // Writes the receipt before anything is destroyed, because the answer may be lost and no other receipt can be signed afterwards. If it
-    // can't be written, other HSMs can rely on this one again.
+    // Writes the receipt before anything is destroyed: the answer may be lost, and no other can be signed afterwards.
+    // If the write fails, this HSM tells the cluster that it remains a member.
     private async Task<byte[]> BeginErasureAsync(HardwareIdentity identity, string hsm, CancellationToken cancel)
     {
         var receipt = SignedStatement.Write(identity, "receipt", Receipt(running.Cluster?.Identity.Cluster.Value ?? "", hsm));
@@ -100,8 +103,8 @@ internal sealed class ErasureSteps(StateDirectory state, RunningHsm running, Ste
                 Files.DiskSync.DirectoryOf(path);
             }
 
-            var stays = running.Cluster is null || (await running.Cluster.Module.Membership.StayAsync(cancel)).IsOk;
-            var consequence = stays ? "and this HSM serves as before" : "but the other HSMs do not rely on this one until it is erased";
+            var remainsMember = running.Cluster is null || (await running.Cluster.Module.Membership.StayAsync(cancel)).IsOk;
+            var consequence = remainsMember ? "and this HSM serves as before" : "but the other HSMs do not rely on this one until it is erased";
             throw new NotNowException($"{PassingFault.Describe(failed)}. Nothing was erased, {consequence}. When the cause is removed, erase it again");
         }
     }

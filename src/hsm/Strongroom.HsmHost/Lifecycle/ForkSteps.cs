@@ -11,7 +11,7 @@ namespace Strongroom.HsmHost.Lifecycle;
 /// <summary>The requests with which backups show a fork, and keep its sides.</summary>
 internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustInUse trust, StepRunner steps, TimeProvider clock)
 {
-    /// <summary>Returns the <see cref="BackupProof"/> of a backup that this HSM has made.</summary>
+    /// <summary>Reads the last commits (heads) in a backup of this HSM, and encrypts them as its proof.</summary>
     public Task<byte[]> ProveAsync(string path, CancellationToken cancel) =>
         RunAsync(
             async () =>
@@ -27,19 +27,20 @@ internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustI
             cancel
         );
 
-    /// <summary>Returns the <see cref="SignedBackupHead"/> for a <see cref="BackupProof"/>.</summary>
+    /// <summary>Decrypts a <see cref="BackupProof"/>, and signs its head with this HSM's identity key.</summary>
     public Task<byte[]> SignAsync(ReadOnlyMemory<byte> proof, CancellationToken cancel) =>
         RunAsync(
-            () =>
+            async () =>
             {
                 var (hardware, cluster) = running.Serving();
                 var opened = BackupProof.Open(cluster.Identity.Keys, proof) ?? throw new NotNowException("the backup's proof is not of the present epoch");
-                return Task.FromResult(new SignedBackupHead(cluster.Identity.Cluster.Value, state.Hsm.Hsm, opened.Cluster).Write(hardware));
+                return new SignedBackupHead(cluster.Identity.Cluster.Value, state.Hsm.Hsm, opened.Cluster).Write(hardware);
             },
             cancel
         );
 
-    /// <summary>Stops the HSM if the newest backups show a fork. Not a step, because the start waits for it.</summary>
+    /// <summary>Stops the HSM if the newest backups have commits that its store lacks.</summary>
+    /// <remarks>It does not wait for other steps, because the start waits for this call.</remarks>
     public async Task<CompareBackupsReply> CompareAsync(WireBackupProof[] proofs, CancellationToken cancel)
     {
         running.Backups.Take(proofs);
@@ -49,14 +50,14 @@ internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustI
         }
 
         var backups = running.Backups.Open(cluster.Identity.Keys);
-        var later = running.Backups.VerifyLater(cluster.Identity, cluster.Module.Membership.Members);
+        var laterEpochHeads = running.Backups.VerifyLater(cluster.Identity, cluster.Module.Membership.Members);
         if (await cluster.Module.FindStoreTroubleAsync(cancel) is not null)
         {
             return new(Epoch: 0, Sequence: 0, KmsHeads: "");
         }
 
         var guard = new ForkGuard(state, cluster.Module, steps.Fail);
-        Array.ForEach([.. later, .. backups.Select(backup => backup.Cluster)], guard.Check);
+        Array.ForEach([.. laterEpochHeads, .. backups.Select(backup => backup.Cluster)], guard.Check);
         var position = cluster.Module.Position;
         return new(position.Epoch, position.Sequence, string.Join('\n', backups.Select(backup => backup.Kms)));
     }

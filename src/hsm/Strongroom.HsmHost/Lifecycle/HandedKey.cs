@@ -33,7 +33,8 @@ internal sealed class HandedKey : IDisposable
     public static SafeFileHandle Send(RootKey root, HsmFile hsm, TrustInUse trust, HeadId anchor, int program) =>
         KeyPipe.Fill(root.Bytes, string.Join('\0', Format, Describe(hsm), trust.Name, trust.IsRecovered, anchor, program));
 
-    /// <summary>Call this before any other code is loaded. Returns null if hsm.json names another HSM or another FIPS module than before.</summary>
+    /// <summary>Reads the root key that the HSM left in a pipe. Call this before any other code is loaded.</summary>
+    /// <returns>Null if hsm.json names another HSM or FIPS module than before the restart.</returns>
     public static HandedKey? Receive(int descriptor, HsmFile hsm)
     {
         var handed = new HandedKey();
@@ -52,7 +53,7 @@ internal sealed class HandedKey : IDisposable
         return null;
     }
 
-    /// <summary>Whether the key would be accepted with these settings.</summary>
+    /// <summary>The next program accepts the root key only if this is true.</summary>
     public static bool Fits(HsmFile running, HsmFile next) => Describe(running) == Describe(next);
 
     /// <summary>Returns the key once. Returns null if the files of the root of trust were changed.</summary>
@@ -60,7 +61,7 @@ internal sealed class HandedKey : IDisposable
     {
         var root = new RootKey(SecretBuffer.CopyOf(_key), hsm);
         Dispose();
-        if (trust.Name == RootOfTrust && (trust.Described is not { } rootFile || rootFile.IsSignedBy(root)))
+        if (trust.Name == RootOfTrust && (trust.Described is null || trust.Described.IsSignedBy(root)))
         {
             return root;
         }

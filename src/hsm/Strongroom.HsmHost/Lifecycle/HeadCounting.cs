@@ -54,14 +54,8 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
         return true;
     }
 
-    private void CountLater(TimeSpan delay) =>
-        _ = steps.RunLaterAsync(
-            delay,
-            () =>
-            {
-                CountLater(CountNewHead() ? CountAtMostEvery : LookForNewHead);
-                return Task.CompletedTask;
-            },
-            CancellationToken.None
-        );
+    private void CountLater(TimeSpan delay) => _ = steps.RunLaterAsync(delay, CountAndRepeatAsync, CancellationToken.None);
+
+    // Pauses longer after a use of the TPM, to spare its flash memory.
+    private async Task CountAndRepeatAsync() => CountLater(CountNewHead() ? CountAtMostEvery : LookForNewHead);
 }

@@ -90,7 +90,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     /// <summary>The root key from before a planned restart. The start uses it up.</summary>
     public HandedKey? Handed { get; init; }
 
-    /// <summary>Completes with the reason when the HSM has failed permanently.</summary>
+    /// <inheritdoc cref="StepRunner.Failed"/>
     public Task<string> Failed => _steps.Failed;
 
     /// <summary>Tests libcrypto, and then continues as far as possible without a person who enters a passphrase.</summary>
@@ -179,9 +179,9 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             await metrics.DisposeAsync();
         }
 
-        if (_running.Service is { } forwarding)
+        if (_running.Service is { } stoppedService)
         {
-            await forwarding.DisposeAsync();
+            await stoppedService.DisposeAsync();
         }
 
         if (_running.Cluster is { } cluster)
@@ -203,12 +203,12 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     private ServingHsm CreateServingHsm(OpenCluster cluster, RootKey root)
     {
         var vouching = new Vouching(_running.Identity!, cluster.Identity, cluster.Module, _clock, _running.Service!.PresentCertificate);
-        var lost = new KnownMembers(_state, root).ReadLost();
+        var lostHsms = new KnownMembers(_state, root).ReadLost();
         var guard = new ForkGuard(_state, cluster.Module, _steps.Fail);
         var recovery = new RecoveryNotice(cluster.Identity.Cluster.Value, cluster.Module, cluster.Anchor, guard);
-        var heads = new HeadComparison(_state.Hsm.Hsm, _running.Identity!, cluster.Identity, cluster.Module, lost, _clock, guard);
+        var heads = new HeadComparison(_state.Hsm.Hsm, _running.Identity!, cluster.Identity, cluster.Module, lostHsms, _clock, guard);
         heads.Start(
-            announce: cancel => lost.Count > 0 ? recovery.PublishAsync(_state.Hsm.Hsm, _running.Identity!, cancel) : Task.CompletedTask,
+            announce: cancel => lostHsms.Count > 0 ? recovery.PublishAsync(_state.Hsm.Hsm, _running.Identity!, cancel) : Task.CompletedTask,
             isShared: new StoreLocation(_state).Folder is null,
             _logger
         );

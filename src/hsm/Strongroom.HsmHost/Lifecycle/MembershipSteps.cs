@@ -15,14 +15,7 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
 
     /// <summary>Returns the application with which this blank HSM can join a cluster.</summary>
     public Task<byte[]> ApplyAsync(string cluster, CancellationToken cancel) =>
-        steps.RunAsync(
-            () =>
-            {
-                var identity = running.Unjoined();
-                return Task.FromResult(MemberApplication.Write(state, running.Root!, identity, cluster));
-            },
-            cancel
-        );
+        steps.RunAsync(async () => MemberApplication.Write(state, running.Root!, running.Unjoined(), cluster), cancel);
 
     /// <summary>Lets HSMs join without an admin's approval, as long as the cluster has no admin.</summary>
     public Task<Outcome> LetHsmsJoinAsync(CancellationToken cancel) =>
@@ -40,7 +33,7 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
     /// <param name="roots">The two roots of the hardware ceremony in PEM.</param>
     /// <param name="credentials">The names, passwords and signatures of admins. Empty if the setting auto-join is on.</param>
     public Task<Outcome<byte[]>> AdmitAsync(
-        ReadOnlyMemory<byte> bytes,
+        ReadOnlyMemory<byte> encodedApplication,
         (string Owner, string Manufacturer)? issued,
         (string Owner, string Manufacturer) roots,
         IReadOnlyList<AdminCredential> credentials,
@@ -50,7 +43,7 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
             async () =>
             {
                 var (identity, cluster) = running.Serving();
-                var (application, key) = MemberApplication.Read(bytes, issued, identity, roots, clock.GetUtcNow());
+                var (application, key) = MemberApplication.Read(encodedApplication, issued, identity, roots, clock.GetUtcNow());
                 if (application.Cluster != cluster.Identity.Cluster.Value)
                 {
                     throw new IdentityException($"{application.Hsm} wants to join {application.Cluster}; this is {cluster.Identity.Cluster}");
@@ -91,8 +84,8 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
                     throw new IdentityException($"that admission is for {admitted.Hsm}");
                 }
 
-                using var wrapping = MemberKey.Open(state, running.Root!);
-                using var keys = KeyEnvelope.TryOpen(wrapping, MemberAdmission.Purpose(admitted.Cluster, admitted.Hsm), admitted.Envelope)
+                using var memberKey = MemberKey.Open(state, running.Root!);
+                using var keys = KeyEnvelope.TryOpen(memberKey, MemberAdmission.Purpose(admitted.Cluster, admitted.Hsm), admitted.Envelope)
                     ?? throw new IdentityException("the keys in the admission are not for this HSM");
                 var cluster = new StoreClusterId(admitted.Cluster);
                 var stored = await StoreLocation.RefuseIfAwayAsync(ReadCertificateAsync(cluster, keys, cancel));
@@ -105,7 +98,8 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
                 using (var joined = ClusterIdentity.Import(state, running.Root!, identity, cluster, CopyItem, clock.GetUtcNow()))
                 {
                     AnchoredStore.RememberHead(state, running.Root!, cluster, admitted.Position, admitted.Head);
-                    new KnownMembers(state, running.Root!).Keep(stored.Members); // one of them may begin an epoch before the store is open
+                    // Store the members now, because one of them may begin an epoch before the store is open.
+                    new KnownMembers(state, running.Root!).Keep(stored.Members);
                     joined.Complete();
                 }
 
@@ -135,7 +129,7 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
             cancel
         );
 
-    /// <returns>The proof of the approval for the KMS.</returns>
+    /// <summary>Lets admins approve a repair of the KMS. Returns the proof of that approval for the KMS.</summary>
     public Task<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel) =>
         steps.RunAsync(async () => await running.Serving().Cluster.Module.KmsServers.ApproveRepairAsync(statement, credentials, cancel), cancel);
 

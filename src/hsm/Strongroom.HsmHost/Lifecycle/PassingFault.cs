@@ -7,7 +7,7 @@ namespace Strongroom.HsmHost.Lifecycle;
 /// <summary>A store that does not answer, or a full disk. The HSM then refuses requests, but never stops.</summary>
 internal static class PassingFault
 {
-    /// <summary>Whether the cause is temporary: a store that does not answer, or a full disk.</summary>
+    /// <summary>Whether the cause is a store that does not answer, or a full disk.</summary>
     public static bool Is(Exception failed) => failed is StoreException { Fatal: false } || LacksRoom(failed);
 
     /// <summary>Returns a text with the problem and what an administrator can do about it.</summary>

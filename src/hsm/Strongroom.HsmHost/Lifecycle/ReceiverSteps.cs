@@ -10,16 +10,17 @@ internal sealed class ReceiverSteps(StateDirectory state, RunningHsm running, St
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Starts to send to the receiver of a job. The machine has written it into hsm.json, so that the next start has it too.</summary>
+    /// <summary>Starts to forward the audit log to a receiver that admins have approved in a job.</summary>
+    /// <remarks>The receiver must already be in hsm.json, so that the next start has it too.</remarks>
     public Task AddAsync(JsonNode approved, CancellationToken cancel) =>
         steps.RunAsync(
             async () =>
             {
                 await StopDeletedAsync();
-                var written = state.ReadSettingsAgain();
+                var settingsOnDisk = state.ReadSettingsAgain();
                 var name = (string?)approved["name"];
                 var address = (string?)approved["to"];
-                var receiver = written.Audit.Forward.FirstOrDefault(candidate => candidate.Name == name && candidate.To == address)
+                var receiver = settingsOnDisk.Audit.Forward.FirstOrDefault(candidate => candidate.Name == name && candidate.To == address)
                     ?? throw new NotNowException("hsm.json lacks the receiver of the job");
                 var inUse = state.Hsm.Audit.Forward.FirstOrDefault(candidate => candidate.Name == receiver.Name);
                 if (inUse is null)
@@ -65,10 +66,10 @@ internal sealed class ReceiverSteps(StateDirectory state, RunningHsm running, St
     // receivers of an HSM that runs without a supervisor, and an edit of hsm.json needs no approvals.
     private async Task StopDeletedAsync()
     {
-        var written = state.ReadSettingsAgain();
+        var settingsOnDisk = state.ReadSettingsAgain();
         foreach (var receiver in state.Hsm.Audit.Forward)
         {
-            var isInFile = written.Audit.Forward.Any(other => other.Name == receiver.Name && other.To == receiver.To);
+            var isInFile = settingsOnDisk.Audit.Forward.Any(other => other.Name == receiver.Name && other.To == receiver.To);
             if (isInFile || !MayStop(receiver))
             {
                 continue;

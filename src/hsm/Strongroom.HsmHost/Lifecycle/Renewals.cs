@@ -12,7 +12,6 @@ namespace Strongroom.HsmHost.Lifecycle;
 /// <summary>Renews certificates over the control socket. This needs no TLS connection, so it also works after a certificate has expired.</summary>
 internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, Vouching vouching, TimeProvider clock)
 {
-    /// <summary>Installs a new certificate of the cluster.</summary>
     public async Task<Outcome<RenewCertificateReply>> OfClusterAsync(RenewCertificateRequest request, AdminCredential[] credentials, CancellationToken cancel)
     {
         var renewed = await cluster.Module.Renewals.RenewCertificateAsync(
@@ -38,7 +37,7 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
             return certificates.Cause;
         }
 
-        var replaced = request.Replaces == 0 ? (int?)null : (int)Math.Min(request.Replaces, int.MaxValue);
+        var replaced = request.Replaces == 0 ? (int?)null : (int)Math.Min(request.Replaces, int.MaxValue); // 0: add one.
         var names = CertificateNames.Of(certificates.Value);
         var anchor = await cluster.Module.Renewals.RenewTrustAnchorAsync(certificates.Value, names, replaced, credentials, cancel);
         return anchor.IsOk ? new RenewTrustAnchorReply((ulong)anchor.Value.Reference) : anchor.Cause;
@@ -68,7 +67,8 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
 
         // All HSMs share the cluster's certificate. Do not replace one that admins have installed since the job began.
         var isReplaced = (string?)arguments["replaces"] is { } former && !HasSha256(former, cluster.Identity.Certificate);
-        if ((bool?)arguments["with_cluster"] != true || isReplaced || !Renews((string)arguments["cluster"]!, cluster.Identity.Certificate))
+        var includesCluster = (bool?)arguments["with_cluster"] == true;
+        if (!includesCluster || isReplaced || !Renews((string)arguments["cluster"]!, cluster.Identity.Certificate))
         {
             return Outcome.Ok;
         }

@@ -71,9 +71,9 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
         return ProcessImage.Replace($"/proc/self/fd/{KeyPipe.PassOn(_nextProgram)}", command, ClosedStart.ListCleanVariables());
     }
 
-    private async Task<string?> LogAndPlanAsync(string expected, SafeFileHandle pinned, string text)
+    private async Task<string?> LogAndPlanAsync(string requestedProgram, SafeFileHandle pinned, string eventText)
     {
-        if (FindObstacle(expected) is { } obstacle)
+        if (FindObstacle(requestedProgram) is { } obstacle)
         {
             return ProtocolText.Cut(obstacle);
         }
@@ -83,7 +83,7 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
             throw new NotNowException("the program is being replaced, or the HSM restarts already. Try again");
         }
 
-        await running.RecordAsync(AuditOperation.Unseal, text);
+        await running.RecordAsync(AuditOperation.Unseal, eventText);
         _nextProgram = (int)pinned.DangerousGetHandle();
         pinned.SetHandleAsInvalid(); // Keeps the descriptor open when the caller disposes the handle.
         _planned.SetResult();
@@ -112,7 +112,8 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
         }
     }
 
-    private string? FindObstacle(string expected)
+    // Returns why the HSM can't hand its root key to this program in a restart, or null if it can.
+    private string? FindObstacle(string requestedProgram)
     {
         if (running is not { State: HsmState.Active or HsmState.Initialized, Cluster: { } cluster })
         {
@@ -129,7 +130,7 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
             return "the cluster's setting restart-unsealed is off";
         }
 
-        if (expected != Program.Path)
+        if (requestedProgram != Program.Path)
         {
             return $"it runs {Program.Path}, and hands its key to no other path";
         }

@@ -23,12 +23,13 @@ internal sealed class RootOfTrustSteps(
 {
     /// <summary>Replaces the root of trust, the root key and the cluster key. The caller must prove that it can open the present root of trust.</summary>
     /// <returns>Null if the proof is wrong.</returns>
-    public Task<SetRootOfTrustReply?> SetAsync(SetRootOfTrustRequest request, CancellationToken cancel) => SetAsync(request, default, cancel);
+    public Task<SetRootOfTrustReply?> SetAsync(SetRootOfTrustRequest request, CancellationToken cancel) =>
+        RunChangeAsync(request, externalKey: default, cancel);
 
     /// <inheritdoc cref="SetAsync(SetRootOfTrustRequest, CancellationToken)"/>
     public Task<SetRootOfTrustReply?> SetAsync(SetExternalRootRequest request, CancellationToken cancel) =>
-        SetAsync(
-            new(request.RootOfTrust, request.ShareSet, Tpm: null, Pcrs: null, request.Passphrase, request.Shares, default, request.NewShares),
+        RunChangeAsync(
+            new(request.RootOfTrust, request.ShareSet, Tpm: null, Pcrs: null, request.Passphrase, request.Shares, NewPassphrase: default, request.NewShares),
             (request.Key, request.VariablesFile),
             cancel
         );
@@ -37,35 +38,37 @@ internal sealed class RootOfTrustSteps(
     /// <remarks>Otherwise admins could get shares that open the backups.</remarks>
     public async Task ReplaceSharesAsync(string shareSet, CancellationToken cancel)
     {
-        if (trust.Current is not { Described.Shares.Set: var present } || trust.Current.Kind.HasPassphrase())
+        if (trust.Current is not { Described.Shares.Set: var presentSet } || trust.Current.Kind.HasPassphrase())
         {
             throw new NotNowException($"its root of trust is {trust.Name}, whose shares only `strongroom root-of-trust set` on its machine can set");
         }
 
-        if (present.Statement != ShareSet.Parse(shareSet, "the job's set").Statement)
+        if (presentSet.Statement != ShareSet.Parse(shareSet, "the job's set").Statement)
         {
-            _ = await SetAsync(
-                new SetRootOfTrustRequest(trust.Name, shareSet, Tpm: null, Pcrs: null, default, default, default, default),
-                default,
-                cancel,
-                isOfJob: true
-            ) ?? throw new NotNowException("its root of trust does not open its root key");
+            var withoutSecrets = new SetRootOfTrustRequest(trust.Name, shareSet, Tpm: null, Pcrs: null, default, default, default, default);
+            _ = await RunChangeAsync(withoutSecrets, externalKey: default, cancel, isOfJob: true)
+                ?? throw new NotNowException("its root of trust does not open its root key");
         }
     }
 
-    private Task<SetRootOfTrustReply?> SetAsync(SetRootOfTrustRequest request, (string?, string?) external, CancellationToken cancel, bool isOfJob = false) =>
+    // Checks the caller's secrets, and then changes the root of trust. Returns null if the present secret is wrong.
+    private Task<SetRootOfTrustReply?> RunChangeAsync(
+        SetRootOfTrustRequest request,
+        (string?, string?) externalKey,
+        CancellationToken cancel,
+        bool isOfJob = false
+    ) =>
         steps.RunAsync<SetRootOfTrustReply?>(
             async () =>
             {
                 _ = running.Unsealed();
 
-                // The start of the audit event. The new root of trust is appended on success, and `wanted` on failure.
-                var change = $"root of trust of {state.Hsm.Hsm}: from {trust.Current.Name} to ";
-                var wanted = RootOfTrustKinds.Find(request.RootOfTrust)?.Name() ?? "an unknown type";
+                var eventPrefix = $"root of trust of {state.Hsm.Hsm}: from {trust.Current.Name} to ";
+                var wantedKind = RootOfTrustKinds.Find(request.RootOfTrust)?.Name() ?? "an unknown type";
                 var previous = trust.Current;
                 try
                 {
-                    var choice = ChoiceOf(request, external);
+                    var choice = ChoiceOf(request, externalKey);
                     // A TPM or external key must open the present root key in a job too. Otherwise the HSM's user could put in their own.
                     var needsProof = !isOfJob || choice.Kind != RootOfTrustKind.Shares;
                     if (needsProof && !await IsProvenAsync(request, choice, cancel))
@@ -78,9 +81,9 @@ internal sealed class RootOfTrustSteps(
                     guesses.Forgive();
                     var variables = isOfJob ? null : await RequireHoldersAsync(request, choice, cancel);
                     await RequireNewSharesAsync(request, choice, isOfJob, cancel);
-                    var remaining = await ChangeAsync(request, choice, change + choice, variables, cancel);
+                    var changeWarnings = await ChangeAsync(request, choice, eventPrefix + choice, variables, cancel);
                     Log.RootOfTrustChanged(logger, choice.ToString());
-                    var warnings = remaining.Append(TpmLeftovers.RemoveUnused(state.Path)).OfType<string>();
+                    var warnings = changeWarnings.Append(TpmLeftovers.RemoveUnused(state.Path)).OfType<string>();
                     return new SetRootOfTrustReply(choice.ToString(), ProtocolText.Cut(string.Join('\n', warnings)));
                 }
                 catch (Exception failed) when (state.IsBetweenKeys)
@@ -101,7 +104,7 @@ internal sealed class RootOfTrustSteps(
                         _ = TpmLeftovers.RemoveUnused(state.Path);
                         if (running.Cluster is { } cluster)
                         {
-                            await cluster.Module.Audit.RecordFailureAsync(AuditOperation.ChangeSetting, change + wanted);
+                            await cluster.Module.Audit.RecordFailureAsync(AuditOperation.ChangeSetting, eventPrefix + wantedKind);
                         }
                     }
                 }
@@ -109,15 +112,15 @@ internal sealed class RootOfTrustSteps(
             cancel
         );
 
-    private RootChoice ChoiceOf(SetRootOfTrustRequest request, (string?, string?) external)
+    private RootChoice ChoiceOf(SetRootOfTrustRequest request, (string?, string?) externalKey)
     {
         if (RootOfTrustKinds.Find(request.RootOfTrust) is not { } kind || kind == RootOfTrustKind.File)
         {
             throw new StateException($"'{request.RootOfTrust}' can't be chosen. Choose {RootOfTrustKinds.NamesWithoutFile}");
         }
 
-        var set = request.ShareSet is { } json ? ShareSet.Parse(json, "the set") : null;
-        return RootChoice.Of(kind, set, request.Tpm, request.Pcrs, external, trust.Current.Described);
+        var shareSet = request.ShareSet is { } json ? ShareSet.Parse(json, "the set") : null;
+        return RootChoice.Of(kind, shareSet, request.Tpm, request.Pcrs, externalKey, trust.Current.Described);
     }
 
     private async Task<bool> IsProvenAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
@@ -159,22 +162,22 @@ internal sealed class RootOfTrustSteps(
     // Returns the external key's variables as admins have approved them, or null if the change needs no approval.
     private async Task<string?> RequireHoldersAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
     {
-        if (!request.Shares.IsEmpty || !ClusterIdentity.Exists(state) || trust.Current.Described is not { Shares.Set: var set } present)
+        if (!request.Shares.IsEmpty || !ClusterIdentity.Exists(state) || trust.Current.Described is not { Shares.Set: var presentSet } present)
         {
             return null;
         }
 
         var addsNoTpm = choice.Device is null || choice.Device == present.Tpm?.Device;
         var addsNoKey = choice.External is null || choice.External == present.External?.Key;
-        if (choice.Set?.Statement == set.Statement && addsNoTpm && addsNoKey)
+        if (choice.Set?.Statement == presentSet.Statement && addsNoTpm && addsNoKey)
         {
             return null;
         }
 
         var variables = VariablesText.Of(choice.External?.VariablesFile, running.Root!);
         var tpm = choice.Device is null ? "" : $", in the TPM {choice.Device}";
-        var place = choice.External is { } key ? $", under the key {key}{variables}" : tpm;
-        var operation = $"change the root of trust of {state.Hsm.Hsm} to {choice}{place}, without the holders of {set.Summary}";
+        var sealedWhere = choice.External is { } key ? $", under the key {key}{variables}" : tpm;
+        var operation = $"change the root of trust of {state.Hsm.Hsm} to {choice}{sealedWhere}, without the holders of {presentSet.Summary}";
         var approved = running is { State: HsmState.Active, Cluster: { } cluster }
             ? await cluster.Module.Approvals.TakeAsync(operation.ReplaceLineEndings(" "), Hsm.Settings.QuorumService.Cluster, cancel)
             : new Cause(Rv.FunctionRejected, "the HSM does not serve");
@@ -186,6 +189,7 @@ internal sealed class RootOfTrustSteps(
         return variables;
     }
 
+    // Checks that the new shares work. A job has no shares, so the present holders must have consented earlier.
     private async Task RequireNewSharesAsync(SetRootOfTrustRequest request, RootChoice choice, bool isOfJob, CancellationToken cancel)
     {
         var oldSet = trust.Current.Described?.Shares?.Set;
@@ -205,19 +209,19 @@ internal sealed class RootOfTrustSteps(
             ShareSlot.RequireWorking(choice.Set!, request.NewShares.Span, state.Hsm.Hsm);
 
             // If the present shares were given too, record the holders' consent, which a job needs at the other HSMs.
-            var notesHolders = !request.Shares.IsEmpty && jobs is not null;
-            if (notesHolders && await jobs!.NoteHoldersAsync(oldSet!.Statement, choice.Set!.Statement, cancel) is { IsOk: false } failed)
+            var recordsConsent = !request.Shares.IsEmpty && jobs is not null;
+            if (recordsConsent && await jobs!.NoteHoldersAsync(oldSet!.Statement, choice.Set!.Statement, cancel) is { IsOk: false } failed)
             {
                 throw new StateException(failed.Cause.Text);
             }
         }
     }
 
-    // Returns warnings about what the earlier secret still opens. A warning that does not apply is null.
+    // Replaces the root key. Returns warnings about what the earlier secret still opens. Some of them can be null.
     private async Task<string?[]> ChangeAsync(
         SetRootOfTrustRequest request,
         RootChoice choice,
-        string change,
+        string eventText,
         string? approvedVariables,
         CancellationToken cancel
     )
@@ -229,9 +233,9 @@ internal sealed class RootOfTrustSteps(
         // A firmware update seals the key to the TPM again twice. No person's secret changes, so the cluster key stays.
         var onlySealsAgain = choice.Kind.HasTpm() && choice.Kind == previous.Kind && keepsShares && keepsPassphrase;
         var hasCluster = ClusterIdentity.Exists(state);
-        using var root = RootKey.Generate(state.Hsm.Hsm);
+        using var newRoot = RootKey.Generate(state.Hsm.Hsm);
         var head = running.Cluster?.Module.Newest ?? default;
-        var next = await DescribedRootOfTrust.PrepareAsync(state.Path, state.Hsm.Hsm, root, choice, request.NewPassphrase, head, cancel);
+        var newTrust = await DescribedRootOfTrust.PrepareAsync(state.Path, state.Hsm.Hsm, newRoot, choice, request.NewPassphrase, head, cancel);
 
         if (approvedVariables is not null && approvedVariables != VariablesText.Of(choice.External?.VariablesFile, running.Root!))
         {
@@ -239,7 +243,7 @@ internal sealed class RootOfTrustSteps(
         }
 
         // The event comes before the last step, so that no change is missing from the log.
-        string[] events = choice.External is { } key ? [change, $"external key of {state.Hsm.Hsm}: {key.ShortName}"] : [change];
+        string[] events = choice.External is { } key ? [eventText, $"external key of {state.Hsm.Hsm}: {key.ShortName}"] : [eventText];
         foreach (var text in events)
         {
             await running.RecordAsync(AuditOperation.ChangeSetting, text);
@@ -254,10 +258,10 @@ internal sealed class RootOfTrustSteps(
         using (var closedAnchor = isClosed ? AnchoredStore.OpenAnchor(state, running.Root!, CreationItem.Read(state, running.Root!).Cluster) : null)
         {
             var anchor = running.Cluster?.Anchor ?? closedAnchor;
-            new RootKeyChange(state, running.Root!).Run(root, anchor, hasCluster && !onlySealsAgain, next.Install, () => IsInstalled(previous));
+            new RootKeyChange(state, running.Root!).Run(newRoot, anchor, hasCluster && !onlySealsAgain, newTrust.Install, () => IsInstalled(previous));
         }
 
-        trust.Replace(next);
+        trust.Replace(newTrust);
         counting.Begin();
         if (onlySealsAgain)
         {

@@ -196,11 +196,8 @@ internal sealed class RunningHsm(
     /// <param name="root">At the start, <see cref="Root"/> is set only after the cluster serves.</param>
     public void Serve(OpenCluster cluster, RootKey root) => _service!.Listen(createServingHsm(cluster, root), state.Hsm.DataEndPoint, clock);
 
-    /// <summary>
-    /// Repeats an action until the store and the disk are available. It is for actions that have begun and can't be undone. An etcd that is
-    /// starting together with this HSM, or is temporarily unreachable, becomes available without help. A full disk needs somebody to free
-    /// space.
-    /// </summary>
+    /// <summary>Repeats an action that has begun and can't be undone, until store and disk are available.</summary>
+    /// <remarks>A starting or unreachable etcd recovers by itself. A full disk needs somebody to free space.</remarks>
     public async Task WhenPossibleAsync(Func<Task> open, CancellationToken cancel)
     {
         while (true)
@@ -212,9 +209,9 @@ internal sealed class RunningHsm(
                 _isWaiting = false;
                 return;
             }
-            catch (Exception passing) when (PassingFault.Is(passing))
+            catch (Exception temporary) when (PassingFault.Is(temporary))
             {
-                var cause = PassingFault.Describe(passing);
+                var cause = PassingFault.Describe(temporary);
                 if (!_isWaiting || cause != WaitsFor.Text)
                 {
                     Log.Waits(logger, cause);
@@ -228,9 +225,10 @@ internal sealed class RunningHsm(
         }
     }
 
-    /// <summary>Waits until the store answers. A store that has just started needs longer for its first read.</summary>
+    /// <summary>Reads the store once, if there is a cluster. A new store needs longer for its first read.</summary>
     public async Task FindStoreAsync(CancellationToken cancel) => _ = ClusterIdentity.Exists(state) && await new StoreLocation(state).ExistsAsync(cancel);
 
+    // Marks the store as unaccepted, and watches it for an acceptance on another HSM. Logs each new cause once.
     public void WaitForAcceptance(Acceptance acceptable, string cause, RootKey root)
     {
         if (_unaccepted?.Anchor != acceptable.Anchor || _unaccepted.Damaged != acceptable.Damaged)
@@ -256,11 +254,11 @@ internal sealed class RunningHsm(
         return true;
     }
 
-    // Follows an acceptance on another HSM. In a fork between machines, it also tries to open the store again. That
-    // tells members that have started since, and keeps the admins' question current.
-    private async Task CheckStoreAgainAsync(Acceptance asked, RootKey root)
+    // Opens the cluster if admins have accepted the store on another HSM. In a fork between machines it tries anyway:
+    // the attempt informs members that have started since, and updates what the admins must accept.
+    private async Task CheckStoreAgainAsync(Acceptance unaccepted, RootKey root)
     {
-        var isBetweenMachines = asked is { Damaged: "", IsOfDisk: false } && new StoreLocation(state).Folder is null;
+        var isBetweenMachines = unaccepted is { Damaged: "", IsOfDisk: false } && new StoreLocation(state).Folder is null;
         var isFork = isBetweenMachines && new ForkFiles(state.Path).Missing is not [];
         if (!await TryFollowAsync(root, CancellationToken.None) && isFork)
         {
@@ -268,16 +266,16 @@ internal sealed class RunningHsm(
         }
     }
 
-    // The admins decide only once, on any HSM of the cluster. This begins a new epoch. The other HSMs detect it in the store and continue.
-    private async Task FollowAcceptanceAsync(Acceptance asked, RootKey root)
+    // Polls the store while it is unaccepted. Admins accept it on any one HSM, and the others then see a new epoch.
+    private async Task FollowAcceptanceAsync(Acceptance unaccepted, RootKey root)
     {
-        while (ReferenceEquals(_unaccepted, asked) && !steps.AreOver && !steps.Failed.IsCompleted)
+        while (ReferenceEquals(_unaccepted, unaccepted) && !steps.AreOver && !steps.Failed.IsCompleted)
         {
             await Task.Delay(AcceptanceCheckInterval, clock);
             try
             {
                 await steps.RunAsync(
-                    () => ReferenceEquals(_unaccepted, asked) && !steps.AreOver ? CheckStoreAgainAsync(asked, root) : Task.CompletedTask,
+                    () => ReferenceEquals(_unaccepted, unaccepted) && !steps.AreOver ? CheckStoreAgainAsync(unaccepted, root) : Task.CompletedTask,
                     CancellationToken.None
                 );
             }

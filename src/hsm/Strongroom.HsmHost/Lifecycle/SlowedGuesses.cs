@@ -1,9 +1,6 @@
 namespace Strongroom.HsmHost.Lifecycle;
 
-/// <summary>
-/// Delays the answer to wrong passphrases by 1, 2, 4 … 30 seconds. The delay grows with each consecutive wrong one. Guesses are handled one
-/// at a time.
-/// </summary>
+/// <summary>Delays the answers to consecutive wrong guesses by 1, 2, 4 … 30 seconds, one guess at a time.</summary>
 internal sealed class SlowedGuesses(TimeProvider clock)
 {
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(30);

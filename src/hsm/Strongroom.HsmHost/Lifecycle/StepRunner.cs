@@ -83,6 +83,7 @@ internal sealed class StepRunner(ILogger logger, TimeProvider clock, Func<bool> 
         }
     }
 
+    // Marks the HSM as failed for good, logs the error, and stops serving. Does nothing while the HSM stops anyway.
     public void Fail(Exception e)
     {
         if (_areOver)

@@ -21,7 +21,6 @@ internal sealed class UnsealingSteps(
     ILogger logger
 )
 {
-    private const string NotSealed = "this HSM is not sealed";
     private static readonly TimeSpan AskAgainEvery = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SharesExpireAfter = TimeSpan.FromHours(1);
 
@@ -137,23 +136,23 @@ internal sealed class UnsealingSteps(
     }
 
     // Waits outside a step, so that a device that hangs delays neither the recovery shares nor a stop.
-    private async Task AskExternalKeyAsync(RootOfTrust asked, CancellationToken cancel)
+    private async Task AskExternalKeyAsync(RootOfTrust externalTrust, CancellationToken cancel)
     {
-        var answer = Task.Factory.StartNew(asked.OpenUnattended, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var isUsed = false;
+        var gettingRootKey = Task.Factory.StartNew(externalTrust.OpenUnattended, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await ((Task)gettingRootKey).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var isUsed = false; // Stays false if the HSM was unsealed or stopped meanwhile.
         await steps.RunLaterAsync(
             TimeSpan.Zero,
             () =>
             {
                 isUsed = running.Root is null;
-                return isUsed ? OpenWithAsync(answer.GetAwaiter().GetResult, cancel) : Task.CompletedTask;
+                return isUsed ? OpenWithAsync(gettingRootKey.GetAwaiter().GetResult, cancel) : Task.CompletedTask;
             },
             cancel
         );
-        if (!isUsed && answer.IsCompletedSuccessfully)
+        if (!isUsed && gettingRootKey.IsCompletedSuccessfully)
         {
-            (await answer)?.Dispose();
+            (await gettingRootKey)?.Dispose();
         }
     }
 
@@ -161,17 +160,18 @@ internal sealed class UnsealingSteps(
     {
         if (running.Root is not null)
         {
-            throw new NotNowException(NotSealed);
+            throw new NotNowException("this HSM is not sealed");
         }
     }
 
-    private async Task OpenWithAsync(Func<RootKey?> open, CancellationToken cancel)
+    // Gets the root key without a person, and opens the HSM. Without a key, the HSM stays sealed and logs why.
+    private async Task OpenWithAsync(Func<RootKey?> getRootKey, CancellationToken cancel)
     {
         RootKey? root = null;
         var earlierTrouble = trust.Trouble;
         try
         {
-            root = open();
+            root = getRootKey();
             trust.Trouble = null;
         }
         catch (Exception refused) when (refused is TpmException or ExternalKeyException)
@@ -213,15 +213,13 @@ internal sealed class UnsealingSteps(
     private Task ExpireAsync(GivenShares given) =>
         steps.RunLaterAsync(
             SharesExpireAfter,
-            () =>
+            async () =>
             {
                 if (ReferenceEquals(_shares, given))
                 {
                     ForgetShares();
                     running.WaitsFor = SealedCause();
                 }
-
-                return Task.CompletedTask;
             },
             CancellationToken.None
         );
@@ -287,13 +285,13 @@ internal sealed class UnsealingSteps(
             await running.FindStoreAsync(cancel);
             await OpenAsync(root, cancel);
         }
-        catch (Exception passing) when (PassingFault.Is(passing) && running.Cluster is null)
+        catch (Exception temporary) when (PassingFault.Is(temporary) && running.Cluster is null)
         {
             root.Dispose();
             var (reason, text) = SealedCause();
-            text += $". It was unsealed, but could not open the cluster: {PassingFault.Describe(passing)}";
+            text += $". It was unsealed, but could not open the cluster: {PassingFault.Describe(temporary)}";
             running.WaitsFor = new(reason, ProtocolText.Cut(text));
-            throw new NotNowException($"{PassingFault.Describe(passing)}. Unseal this HSM again then");
+            throw new NotNowException($"{PassingFault.Describe(temporary)}. Unseal this HSM again then");
         }
     }
 

@@ -39,7 +39,8 @@ internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, S
         _ = await DestroyAsync(reason, ZeroizeWithin);
     }
 
-    /// <summary>Runs as a step. Otherwise a concurrent removal could make other HSMs rely on this one again.</summary>
+    /// <summary>Leaves the cluster and destroys this HSM's keys at an admin's request.</summary>
+    /// <remarks>It runs as a step, or a concurrent removal could make other HSMs rely on this one again.</remarks>
     public async Task<Outcome<ZeroizeAsAdminReply>> ZeroizeAsAdminAsync(CallingInstance admin, Mandate mandate, CancellationToken cancel)
     {
         try
@@ -54,8 +55,8 @@ internal sealed class ZeroizingSteps(StateDirectory state, RunningHsm running, S
         async Task<Outcome<ZeroizeAsAdminReply>> DecideAndZeroizeAsync()
         {
             var (identity, cluster) = running.Serving();
-            var left = await new Leaving(state.Hsm.Hsm, identity, cluster.Identity, cluster.Module).BeginAsync(cancel);
-            var decision = await cluster.Module.Zeroization.ConfirmAsync(admin, mandate, left);
+            var leaving = await new Leaving(state.Hsm.Hsm, identity, cluster.Identity, cluster.Module).BeginAsync(cancel);
+            var decision = await cluster.Module.Zeroization.ConfirmAsync(admin, mandate, leaving);
             return decision.IsOk ? new ZeroizeAsAdminReply(await DestroyAsync("by an admin", ZeroizeAloneWithin)) : decision.Cause;
         }
     }

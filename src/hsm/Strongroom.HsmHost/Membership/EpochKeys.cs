@@ -30,16 +30,15 @@ internal sealed class EpochKeys(StateDirectory state, RootKey root, HardwareIden
     }
 
     /// <summary>Takes over the key of an epoch that this HSM does not have yet.</summary>
-    /// <param name="members">The members that this HSM trusts. They are indexed by member id.</param>
     /// <exception cref="StoreDamagedException">The key was not signed by one of these members.</exception>
-    public void Take(EpochKey epochKey, IReadOnlyDictionary<string, Member> members)
+    public void Take(EpochKey epochKey, IReadOnlyDictionary<string, Member> trustedById)
     {
         if (cluster.Keys.Has(epochKey.Epoch))
         {
             return;
         }
 
-        var signer = members.GetValueOrDefault(epochKey.DrawnBy);
+        var signer = trustedById.GetValueOrDefault(epochKey.DrawnBy);
         if (signer is null || !HardwareProof.IsSignedBy(signer.IdentityKey.Span, epochKey.Statement(Cluster), epochKey.Signature.Span))
         {
             throw new StoreDamagedException(

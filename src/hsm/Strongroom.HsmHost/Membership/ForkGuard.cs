@@ -28,6 +28,7 @@ internal sealed class ForkGuard(StateDirectory state, Module module, Action<Exce
         );
     }
 
+    /// <summary>Records the missing commit, for later starts, and stops the HSM even if that write fails.</summary>
     public void Stop(WitnessedHead witnessed, string cause)
     {
         try

@@ -60,6 +60,7 @@ internal static class HardwareProof
         }
     }
 
+    // Checks the other HSM's certificate under one root, which must also be this HSM's root. Returns its public key.
     private static byte[] Check(string ownPem, string? hsm, string otherPem, string rootPem, string whose, DateTimeOffset now)
     {
         using var root = Pem.OneCertificate(rootPem, $"the {whose} root");
@@ -95,11 +96,7 @@ internal static class HardwareProof
     // Without a time, the dates of the certificates are not checked.
     private static bool IsValidUnder(X509Certificate2 certificate, X509Certificate2 root, DateTimeOffset? now)
     {
-        using var chain = new X509Chain();
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.CustomTrustStore.Add(root);
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.DisableCertificateDownloads = true;
+        using var chain = CustomerCa.CreateOfflineChain(root);
         chain.ChainPolicy.VerificationTime = now?.UtcDateTime ?? certificate.NotBefore;
         chain.ChainPolicy.VerificationFlags = now is null ? X509VerificationFlags.IgnoreNotTimeValid : X509VerificationFlags.NoFlag;
         return chain.Build(certificate) && chain.ChainElements.Count == 2;

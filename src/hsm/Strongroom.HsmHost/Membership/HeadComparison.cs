@@ -32,6 +32,7 @@ internal sealed class HeadComparison(
     private readonly CancellationTokenSource _stopping = new();
     private Task _comparing = Task.CompletedTask;
 
+    /// <summary>Starts to compare this HSM's last commit with the other HSMs', in the background.</summary>
     /// <param name="announce">Tells the clients of a recovery. It runs before each comparison.</param>
     /// <param name="isShared">Whether HSMs of other machines can use the store.</param>
     public void Start(Func<CancellationToken, Task> announce, bool isShared, ILogger logger)
@@ -53,13 +54,13 @@ internal sealed class HeadComparison(
         }
     }
 
-    /// <summary>Answers the question of another HSM.</summary>
+    /// <summary>Answers another HSM with this one's last commit (head). Stops if the store lacks the other's.</summary>
     /// <exception cref="IdentityException">The question does not come from an HSM of the cluster, or the store can't be read now.</exception>
     public async ValueTask<byte[]> AnswerAsync(ReadOnlyMemory<byte> question, CancellationToken cancel)
     {
         ReadOnlyMemory<byte>? FindLostKey(string id) => lost.TryGetValue(id, out var key) ? key : default(ReadOnlyMemory<byte>?);
 
-        var asked = SeenHead.Read(question, cluster.Cluster.Value, hsm, from => FindMemberKey(from) ?? FindLostKey(from));
+        var received = SeenHead.Read(question, cluster.Cluster.Value, hsm, from => FindMemberKey(from) ?? FindLostKey(from));
 
         // Read the store first. If this HSM does not know the other HSM's head afterwards, the head is not in its store.
         if (await module.FindStoreTroubleAsync(cancel) is not null)
@@ -67,9 +68,9 @@ internal sealed class HeadComparison(
             throw new IdentityException("the store can't be read now");
         }
 
-        var witnessed = new WitnessedHead(asked.From, asked.Head);
-        var answer = new SeenHead(cluster.Cluster.Value, hsm, asked.From, asked.Nonce, module.NewestId, module.Lacks(witnessed)).Write(identity);
-        if (FindMemberKey(asked.From) is not null) // A lost HSM gets an answer, but can't stop this one.
+        var witnessed = new WitnessedHead(received.From, received.Head);
+        var answer = new SeenHead(cluster.Cluster.Value, hsm, received.From, received.Nonce, module.NewestId, module.Lacks(witnessed)).Write(identity);
+        if (FindMemberKey(received.From) is not null) // A lost HSM gets an answer, but can't stop this one.
         {
             guard.Check(witnessed);
         }
@@ -84,14 +85,13 @@ internal sealed class HeadComparison(
     }
 
     /// <summary>Compares soon after this HSM has written, until it is stopped. A comparison that failed is repeated.</summary>
-    /// <param name="written">Returns how often this HSM has written.</param>
-    internal static async Task FollowAsync(Func<ulong> written, Func<Task> compare, ILogger logger, TimeProvider clock, CancellationToken stopping)
+    internal static async Task FollowAsync(Func<ulong> countWrites, Func<Task> compare, ILogger logger, TimeProvider clock, CancellationToken stopping)
     {
-        var comparedWrites = written();
+        var comparedWrites = countWrites();
         while (true)
         {
             await Task.Delay(Interval, clock, stopping);
-            var writes = written();
+            var writes = countWrites();
             if (writes == comparedWrites)
             {
                 continue;
@@ -113,11 +113,11 @@ internal sealed class HeadComparison(
 
     private async Task CompareWithAllAsync()
     {
-        Member[] silent = [.. module.Membership.Members.Where(member => member.Hsm != hsm)];
-        for (var tries = 0; tries < MaxTries && silent.Length > 0; tries++)
+        Member[] unanswered = [.. module.Membership.Members.Where(member => member.Hsm != hsm)];
+        for (var tries = 0; tries < MaxTries && unanswered.Length > 0; tries++)
         {
-            var answered = await Task.WhenAll(silent.Select(CompareAsync));
-            silent = [.. silent.Where((_, index) => !answered[index])];
+            var answered = await Task.WhenAll(unanswered.Select(CompareAsync));
+            unanswered = [.. unanswered.Where((_, index) => !answered[index])];
             await Task.Delay(Pause, clock, _stopping.Token);
         }
     }
@@ -142,6 +142,5 @@ internal sealed class HeadComparison(
         return isRead;
     }
 
-    private ReadOnlyMemory<byte>? FindMemberKey(string id) =>
-        module.Membership.Members.Where(member => member.Hsm == id).Select(member => (ReadOnlyMemory<byte>?)member.IdentityKey).FirstOrDefault();
+    private ReadOnlyMemory<byte>? FindMemberKey(string id) => module.Membership.Members.FirstOrDefault(member => member.Hsm == id)?.IdentityKey;
 }

@@ -77,7 +77,7 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
     /// <summary>Returns the identity keys of the HSMs that the last recovery has given up.</summary>
     public IReadOnlyDictionary<string, byte[]> ReadLost() => Read(LostItem);
 
-    // Keep skips an unchanged file, so that an HSM can start while its disk is full.
+    // An unchanged file is not written again, so that an HSM can start on a full disk. A damaged one counts as changed.
     private bool IsStored(ReadOnlySpan<byte> encoded)
     {
         try

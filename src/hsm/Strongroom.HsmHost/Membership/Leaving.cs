@@ -6,24 +6,24 @@ namespace Strongroom.HsmHost.Membership;
 /// <summary>The check that an HSM makes before it destroys its keys: another HSM has the keys, stays in the cluster, and answers now.</summary>
 internal sealed class Leaving(string hsm, HardwareIdentity identity, ClusterIdentity cluster, Module module)
 {
-    /// <summary>Begins to leave. From now on, no other HSM relies on this one.</summary>
-    /// <returns>A refusal if this HSM must stay. Then the others rely on it as before.</returns>
+    /// <summary>Marks this HSM as leaving, and checks that a remaining HSM answers and has its last commit.</summary>
+    /// <returns>A refusal if this HSM must stay. Then the others rely on it again, to keep the keys.</returns>
     public async Task<Outcome> BeginAsync(CancellationToken cancel)
     {
-        var staying = await module.Membership.LeaveAsync(cancel);
-        if (!staying.IsOk)
+        var remaining = await module.Membership.LeaveAsync(cancel);
+        if (!remaining.IsOk)
         {
-            return staying.Cause;
+            return remaining.Cause;
         }
 
         // An HSM on a busy machine may not answer in time, so ask again before refusing.
-        if (await AnyAnswersAsync(staying.Value, cancel) || await AnyAnswersAsync(staying.Value, cancel))
+        if (await AnyAnswersAsync(remaining.Value, cancel) || await AnyAnswersAsync(remaining.Value, cancel))
         {
             return Outcome.Ok;
         }
 
-        var stayed = await module.Membership.StayAsync(cancel);
-        return stayed.IsOk ? Refusals.NoHsmAnswers : stayed;
+        var undone = await module.Membership.StayAsync(cancel);
+        return undone.IsOk ? Refusals.NoHsmAnswers : undone;
     }
 
     private async Task<bool> AnyAnswersAsync(IReadOnlyList<Member> staying, CancellationToken cancel)

@@ -57,15 +57,15 @@ internal sealed record MemberAdmission(
         SignedStatement.Read(bytes, "admission", Fields, Format, (reader, content, signature) =>
         {
             var admission = new MemberAdmission(
-                reader.ReadTextString(),
-                reader.ReadTextString(),
-                reader.ReadByteString(),
+                Cluster: reader.ReadTextString(),
+                Hsm: reader.ReadTextString(),
+                Envelope: reader.ReadByteString(),
                 new HeadPosition(reader.ReadUInt64(), reader.ReadUInt64()),
                 ReadHash(reader.ReadByteString()),
-                reader.ReadTextString(),
-                reader.ReadTextString(),
-                reader.ReadTextString(),
-                reader.ReadTextString()
+                OwnerCertificate: reader.ReadTextString(),
+                ManufacturerCertificate: reader.ReadTextString(),
+                OwnerRoot: reader.ReadTextString(),
+                ManufacturerRoot: reader.ReadTextString()
             );
             var certificates = (admission.OwnerCertificate, admission.ManufacturerCertificate);
             var memberKey = HardwareProof.Check(own, hsm: null, certificates, (admission.OwnerRoot, admission.ManufacturerRoot), now);

@@ -55,15 +55,15 @@ internal sealed record MemberApplication(
     ) => SignedStatement.Read(bytes, "application", Fields, Format, (reader, content, signature) =>
         {
             var application = new MemberApplication(
-                reader.ReadTextString(),
-                reader.ReadTextString(),
-                reader.ReadByteString(),
-                reader.ReadTextString(),
-                reader.ReadInt32(),
-                reader.ReadTextString(),
-                reader.ReadTextString(),
-                reader.ReadTextString(),
-                reader.ReadInt32()
+                Cluster: reader.ReadTextString(),
+                Hsm: reader.ReadTextString(),
+                WrappingKey: reader.ReadByteString(),
+                Address: reader.ReadTextString(),
+                Port: reader.ReadInt32(),
+                Zone: reader.ReadTextString(),
+                OwnerCertificate: reader.ReadTextString(),
+                ManufacturerCertificate: reader.ReadTextString(),
+                RecordForm: reader.ReadInt32()
             );
             var certificates = issued ?? (application.OwnerCertificate, application.ManufacturerCertificate);
             var key = HardwareProof.Check(own, application.Hsm, certificates, roots, now);

@@ -2,10 +2,7 @@ using Strongroom.Hsm.Membership;
 
 namespace Strongroom.HsmHost.Membership;
 
-/// <summary>
-/// The wrapping key of an HSM: the P-384 key pair under which other members encrypt cluster keys for it. It is separate from the identity
-/// key, which is used only for signatures.
-/// </summary>
+/// <summary>The P-384 key for which members encrypt cluster keys to this HSM. Its identity key only signs.</summary>
 internal static class MemberKey
 {
     public const string Item = "wrapping-key.sealed";

@@ -26,7 +26,8 @@ internal sealed class PeerLogs(Func<IEnumerable<Task<bool>>> ask, TimeProvider c
                 is { AuditFull: false, AuditFailing: false };
     }
 
-    /// <summary>Never blocks. True also without a recent answer, so that the client retries until one comes.</summary>
+    /// <summary>Whether another HSM's audit log had space when last asked. Never blocks.</summary>
+    /// <remarks>True also without a recent answer, so that the client retries until one comes.</remarks>
     public bool MayHaveSpace()
     {
         var last = _lastAnswer;

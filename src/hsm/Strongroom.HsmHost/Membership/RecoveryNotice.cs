@@ -32,7 +32,7 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
         var version = module.SharedRecords.Read().Version; // 0 while an HSM is too old for shared records.
         var epoch = module.Position.Epoch;
         var canWrite = version != 0 && module.Membership.WrittenForm >= Form;
-        if (!canWrite || Verify(module.SharedRecords.Find(Record), above: 0) == (hsm, epoch))
+        if (!canWrite || Verify(module.SharedRecords.Find(Record), afterEpoch: 0) == (hsm, epoch))
         {
             return;
         }
@@ -61,7 +61,7 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     {
         var end = StartOfSealed(ticket.Span);
         var notice = end > 0 ? ticket[2..end] : default; // The notice follows the mark and the length byte.
-        if (Verify(notice, above: module.Position.Epoch) is not (string survivor, ulong epoch))
+        if (Verify(notice, afterEpoch: module.Position.Epoch) is not (string survivor, ulong epoch))
         {
             return;
         }
@@ -80,7 +80,7 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
         finally
         {
             guard.Stop(
-                new(survivor, new(recovered, default)),
+                new WitnessedHead(survivor, new HeadId(recovered, default)),
                 $"{survivor} has recovered {cluster} without this HSM, as a client's ticket proves. Erase this machine"
             );
         }
@@ -89,9 +89,9 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     // Skips the mark, the length and the notice, if the ticket begins with them.
     private static int StartOfSealed(ReadOnlySpan<byte> ticket) => ticket is [Mark, var length, ..] && ticket.Length >= length + 2 ? length + 2 : 0;
 
-    // Returns the signer and epoch of a valid notice whose epoch is higher than `above`, or null. The signer must be a
+    // Returns the signer and epoch of a valid notice of a later epoch than the given one, or null. The signer must be a
     // present member. Otherwise a client, or a machine that was removed, could stop the cluster.
-    private (string Hsm, ulong Epoch)? Verify(ReadOnlyMemory<byte> notice, ulong above)
+    private (string Hsm, ulong Epoch)? Verify(ReadOnlyMemory<byte> notice, ulong afterEpoch)
     {
         if (notice.IsEmpty)
         {
@@ -106,7 +106,7 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
             var namedCluster = reader.ReadTextString();
             var hsm = reader.ReadTextString();
             var epoch = reader.ReadUInt64();
-            if (namedCluster != cluster || epoch <= above || module.Membership.Members.FirstOrDefault(member => member.Hsm == hsm) is not { } signer)
+            if (namedCluster != cluster || epoch <= afterEpoch || module.Membership.Members.FirstOrDefault(member => member.Hsm == hsm) is not { } signer)
             {
                 return null;
             }

@@ -38,19 +38,21 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
     public static SeenHead Read(ReadOnlyMemory<byte> bytes, string cluster, string to, Func<string, ReadOnlyMemory<byte>?> keyOf) =>
         SignedStatement.Read(bytes, Kind, Fields, Format, (reader, content, signature) =>
         {
-            var head = new SeenHead(
-                reader.ReadTextString(),
-                reader.ReadTextString(),
-                reader.ReadTextString(),
-                reader.ReadByteString(),
+            var message = new SeenHead(
+                Cluster: reader.ReadTextString(),
+                From: reader.ReadTextString(),
+                To: reader.ReadTextString(),
+                Nonce: reader.ReadByteString(),
                 new HeadId(new(reader.ReadUInt64(), reader.ReadUInt64()), ReadHash(reader.ReadByteString())),
-                reader.ReadBoolean()
+                LacksOther: reader.ReadBoolean()
             );
             // The head's term follows the array.
-            head = head with { Head = head.Head with { Term = HeadId.ReadTerm(content.AsSpan(^reader.BytesRemaining)) } };
-            var senderKey = keyOf(head.From) ?? throw new IdentityException($"{head.From} is not an HSM of {cluster}");
+            message = message with { Head = message.Head with { Term = HeadId.ReadTerm(content.AsSpan(^reader.BytesRemaining)) } };
+            var senderKey = keyOf(message.From) ?? throw new IdentityException($"{message.From} is not an HSM of {cluster}");
             SignedStatement.Require(senderKey.Span, Kind, content, signature);
-            return head.Cluster == cluster && head.To == to ? head : throw new IdentityException($"the head is meant for {head.To} in {head.Cluster}");
+            return message.Cluster == cluster && message.To == to
+                ? message
+                : throw new IdentityException($"the head is meant for {message.To} in {message.Cluster}");
         });
 
     private static HeadHash ReadHash(byte[] bytes) =>

@@ -9,7 +9,7 @@ namespace Strongroom.HsmHost.Metrics;
 /// <summary>Collects the metrics of an HSM, for /metrics and for <c>strongroom status</c>.</summary>
 internal sealed class MetricsCollector(StateDirectory directory, ListenerCounters listener, Disks disks, TimeProvider clock)
 {
-    /// <summary>Cluster and receivers are null without a cluster. The identity is null while sealed.</summary>
+    /// <summary>Without a cluster, cluster and receivers are null. While sealed, the identity is null.</summary>
     public async Task<string> TextAsync(HsmState state, OpenCluster? cluster, HardwareIdentity? identity, Receivers? receivers, CancellationToken cancel)
     {
         // Read the store first, so that the metrics after it include its newest record.

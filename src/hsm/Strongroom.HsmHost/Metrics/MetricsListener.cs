@@ -52,7 +52,7 @@ internal sealed class MetricsListener : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    // Returns an empty text if the headers do not end within the limit.
+    // Reads up to the blank line after the headers, and returns the first line. "" if that blank line does not come.
     private static async Task<string> ReadRequestLineAsync(Stream stream, CancellationToken cancel)
     {
         var request = new byte[MaxRequestLength];
@@ -66,7 +66,7 @@ internal sealed class MetricsListener : IAsyncDisposable
             }
 
             length += received;
-            if (request.AsSpan().IndexOf("\n\r\n"u8) >= 0 || request.AsSpan().IndexOf("\n\n"u8) >= 0)
+            if (request.IndexOf("\n\r\n"u8) >= 0 || request.IndexOf("\n\n"u8) >= 0)
             {
                 return Encoding.Latin1.GetString(request, 0, request.AsSpan().IndexOfAny("\r\n"u8));
             }

@@ -39,8 +39,7 @@ internal static class Approvals
         }
 
         var enrolment = new NamedOperation(operation, request.Target, Role.None) { Key = new InstanceKey(request.PublicKey.Span) };
-        var data = exchange.Module.Quorum.GenerateToken(exchange.Caller, enrolment);
-        return data.IsOk ? new GenerateEnrolmentTokenReply(data.Value) : data.Cause;
+        return exchange.Module.Quorum.GenerateToken(exchange.Caller, enrolment).Map(data => new GenerateEnrolmentTokenReply(data));
     }
 
     // Verifying the signatures takes time, so this function runs outside the reading loop.

@@ -21,10 +21,10 @@ internal static class AuditReading
 
     public static Outcome<ReadAuditReply> Read(Exchange exchange, ReadAuditRequest request)
     {
-        var read = request is { Segment: <= uint.MaxValue, Offset: <= long.MaxValue }
+        var segmentPart = request is { Segment: <= uint.MaxValue, Offset: <= long.MaxValue }
             ? exchange.Module.Audit.Read(exchange.Caller, (uint)request.Segment, request.Compressed, (long)request.Offset)
             : Refusals.AuditSegmentGone;
-        return read.Map(part => new ReadAuditReply(part.Data, part.IsFinished));
+        return segmentPart.Map(part => new ReadAuditReply(part.Data, part.IsFinished));
     }
 
     public static Outcome<ListFormerHsmsReply> ListFormer(Exchange exchange, ListFormerHsmsRequest request)

@@ -38,7 +38,7 @@ internal static class Certificates
 
     public static async ValueTask<Outcome<RequestNextKeyReply>> RequestNextKeyAsync(Exchange exchange, RequestNextKeyRequest request, CancellationToken cancel)
     {
-        var reply = default(RequestNextKeyReply);
+        var reply = default(RequestNextKeyReply); // Set by the callback, which runs only if the caller is permitted.
         var outcome = await exchange.Module.Cluster.RequestNextKeyAsync(exchange.Caller, async mandate =>
         {
             var nextKey = await exchange.Peer.Hsm.Vouching.RequestForNextKeyAsync(mandate, cancel);

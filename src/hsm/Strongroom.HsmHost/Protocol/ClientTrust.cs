@@ -31,6 +31,7 @@ internal sealed class ClientTrust : IDisposable
 
     public bool AsksForCertificate => _module.Mtls.HasAnchors;
 
+    /// <summary>Finds the trust anchor of a client's certificate, or recognises the client as another HSM.</summary>
     /// <param name="sentCertificates">The certificates of the handshake in DER. The client's own is the first.</param>
     /// <param name="clusterKey">The SubjectPublicKeyInfo of the cluster's certificate.</param>
     /// <exception cref="TlsException">The client is refused.</exception>
@@ -113,14 +114,10 @@ internal sealed class ClientTrust : IDisposable
             return false;
         }
 
-        using var chain = new X509Chain();
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.CustomTrustStore.Add(authorities[^1]);
+        using var chain = Identity.CustomerCa.CreateOfflineChain(authorities[^1]);
         chain.ChainPolicy.ExtraStore.AddRange(authorities);
         chain.ChainPolicy.ExtraStore.AddRange(intermediates);
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.DisableCertificateDownloads = true;
-        chain.ChainPolicy.ApplicationPolicy.Add(new Oid("1.3.6.1.5.5.7.3.2"));
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid("1.3.6.1.5.5.7.3.2")); // id-kp-clientAuth
         chain.ChainPolicy.VerificationTime = _clock.GetUtcNow().UtcDateTime;
         var isValid = chain.Build(certificate);
         var isOfAnchor = chain.ChainElements.Skip(1).Any(element => element.Certificate.RawDataMemory.Span.SequenceEqual(authorities[0].RawDataMemory.Span));

@@ -7,14 +7,14 @@ internal static class ClusterRotation
 {
     public static async ValueTask<Outcome<RotateClusterKeyReply>> RotateAsync(Exchange exchange, RotateClusterKeyRequest request, CancellationToken cancel)
     {
-        var begun = await exchange.Module.Rotation.RotateAsync(exchange.Caller, cancel);
-        return begun.IsOk ? new RotateClusterKeyReply(begun.Value) : begun.Cause;
+        var newEpoch = await exchange.Module.Rotation.RotateAsync(exchange.Caller, cancel);
+        return newEpoch.IsOk ? new RotateClusterKeyReply(newEpoch.Value) : newEpoch.Cause;
     }
 
     public static async ValueTask<Outcome<EndLoginsReply>> EndLoginsAsync(Exchange exchange, EndLoginsRequest request, CancellationToken cancel)
     {
-        var begun = await exchange.Module.Rotation.RotateAsync(exchange.Caller, cancel, endsLogins: true);
-        return begun.IsOk ? new EndLoginsReply(begun.Value) : begun.Cause;
+        var newEpoch = await exchange.Module.Rotation.RotateAsync(exchange.Caller, cancel, endsLogins: true);
+        return newEpoch.IsOk ? new EndLoginsReply(newEpoch.Value) : newEpoch.Cause;
     }
 
     public static ValueTask<Outcome> ScheduleAsync(Exchange exchange, ScheduleClusterRotationRequest request, CancellationToken cancel) =>

@@ -34,15 +34,15 @@ internal sealed class ComputePool
     /// <summary>The code after the await runs on a thread of this pool, until it has to wait for something.</summary>
     public Turn TurnOf(object owner, ulong key) => new(this, (owner, key));
 
-    private void Add((object Owner, ulong Key) name, Action work)
+    private void Add((object Owner, ulong Key) queueId, Action work)
     {
         lock (_gate)
         {
-            if (!_queues.TryGetValue(name, out var queue))
+            if (!_queues.TryGetValue(queueId, out var queue))
             {
                 queue = new();
-                _queues.Add(name, queue);
-                _turns.Enqueue(name);
+                _queues.Add(queueId, queue);
+                _turns.Enqueue(queueId);
             }
 
             queue.Enqueue(work);
@@ -54,20 +54,20 @@ internal sealed class ComputePool
     {
         lock (_gate)
         {
-            (object Owner, ulong Key) name;
-            while (!_turns.TryDequeue(out name))
+            (object Owner, ulong Key) queueId;
+            while (!_turns.TryDequeue(out queueId))
             {
                 Monitor.Wait(_gate);
             }
 
-            var queue = _queues[name];
+            var queue = _queues[queueId];
             if (queue.Count > 1) // A queue with more work goes to the back of the line.
             {
-                _turns.Enqueue(name);
+                _turns.Enqueue(queueId);
             }
             else
             {
-                _queues.Remove(name);
+                _queues.Remove(queueId);
             }
 
             return queue.Dequeue();

@@ -54,6 +54,7 @@ internal sealed class DeferredRequests(
         return true;
     }
 
+    // Serves one request outside the reading loop and sends its reply. Then it wipes the buffers and returns the quota.
     private async Task ServeAsync(ServedFunction function, byte[] frame, int units, int replyBytes, ulong? slowKey)
     {
         if (await memory.TakeForReplyAsync(replyBytes) is not { } quota)
@@ -64,7 +65,7 @@ internal sealed class DeferredRequests(
 
         var reply = new FrameBuffer();
         var exchange = new Exchange(peer, reply);
-        var tellsOfEvents = true;
+        var reportsAuditEvents = true;
         try
         {
             if (slowKey is null && await IsFirstAttemptAsync(function, frame, exchange))
@@ -76,7 +77,7 @@ internal sealed class DeferredRequests(
             if ((slowKey ?? exchange.SlowKey) is { } key)
             {
                 await ComputePool.Shared.TurnOf(exchange.Caller, key);
-                tellsOfEvents = await ComputeAsync(function, frame, exchange);
+                reportsAuditEvents = await ComputeAsync(function, frame, exchange);
             }
         }
         catch (WireFormatException e)
@@ -103,7 +104,7 @@ internal sealed class DeferredRequests(
         }
 
         Repeats.End(exchange);
-        await replies.SendLaterAsync(reply, tellsOfEvents);
+        await replies.SendLaterAsync(reply, reportsAuditEvents);
         CryptographicOperations.ZeroMemory(frame);
         exchange.Scratch.Wipe();
         reply.Wipe();
@@ -111,7 +112,8 @@ internal sealed class DeferredRequests(
         _outstanding.Give(units);
     }
 
-    // False for a repetition. This runs before the store is read, so that GetLostReply finds a waiting request.
+    // False if the client has repeated the request, which is then already answered. This runs before the store is read,
+    // so that GetLostReply also finds a request that waits for the store.
     private async ValueTask<bool> IsFirstAttemptAsync(ServedFunction function, byte[] frame, Exchange exchange)
     {
         exchange.Start(frame);
@@ -166,8 +168,8 @@ internal sealed class DeferredRequests(
             return true;
         }
 
-        var mark = AuditRequests.MarkOfThread;
+        var auditMarkBefore = AuditRequests.MarkOfThread;
         await function.ServeAsync(exchange, stopping);
-        return AuditRequests.MarkOfThread != mark;
+        return AuditRequests.MarkOfThread != auditMarkBefore;
     }
 }

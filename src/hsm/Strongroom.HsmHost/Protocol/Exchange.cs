@@ -8,10 +8,7 @@ using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.HsmHost.Protocol;
 
-/// <summary>
-/// A request and its reply, for the handler of a function. The reading loop uses the same object for all its requests. Each request that
-/// runs outside the loop has its own.
-/// </summary>
+/// <summary>A request and its reply. The reading loop reuses one object, and each other request has its own.</summary>
 internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
 {
     private static readonly Cause Failed = new(Rv.GeneralError, "the HSM failed while it served the request; its log has the cause");
@@ -22,7 +19,6 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
 
     private readonly List<ReadOnlyMemory<byte>> _secrets = [];
 
-    /// <summary>The client and the HSM of this connection.</summary>
     public Peer Peer { get; } = peer;
 
     public Module Module => Peer.Module;
@@ -73,26 +69,26 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     /// <exception cref="WireFormatException">The client has not proved its instance key yet.</exception>
     public void RequireAttached() => _ = Caller;
 
-    /// <summary>Whether a search must wait for a store read: another HSM may have just created a match.</summary>
+    /// <summary>Returns true and defers a search until the store is read, if other HSMs may add matches.</summary>
     public bool AwaitsAll() => MustCatchUp = !HasCaughtUp && Module.HasOtherHsms;
 
-    /// <summary>Whether a request must wait for a store read: another HSM may have just created its objects.</summary>
+    /// <summary>Returns true and defers the request until the store is read, if its objects may be new.</summary>
     public bool Awaits(params ReadOnlySpan<ulong> handles) => MustCatchUp = !HasCaughtUp && Module.MayMiss(handles);
 
     /// <summary>For a request that must wait. Returns true on the reading loop, which then serves the request again outside the loop.</summary>
     public bool LeavesLoop() => MustCatchUp = !HasCaughtUp;
 
-    /// <summary>Whether a request must wait for the <see cref="ComputePool"/>, because work with this key is slow.</summary>
+    /// <summary>Returns true and defers the request to the <see cref="ComputePool"/>, if this key is slow.</summary>
     public bool Computes(ulong key)
     {
         SlowKey = !MayCompute && Module.Crypto.IsSlow(Caller, new ObjectHandle(key)) ? key : null;
         return SlowKey is not null;
     }
 
-    /// <summary>Whether a request with an asymmetric KMS key must wait for the <see cref="ComputePool"/>.</summary>
+    /// <summary>Returns true and defers a use of an asymmetric KMS key, unless it already runs on the pool.</summary>
     public bool Computes(string kmsKey)
     {
-        SlowKey = MayCompute ? null : (ulong)kmsKey.GetHashCode(StringComparison.Ordinal);
+        SlowKey = MayCompute ? null : (ulong)kmsKey.GetHashCode(StringComparison.Ordinal); // Only selects a queue.
         return SlowKey is not null;
     }
 

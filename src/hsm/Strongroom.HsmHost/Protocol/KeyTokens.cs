@@ -22,7 +22,7 @@ internal static class KeyTokens
     public static Outcome<SealDataReply> Seal(Exchange exchange, SealDataRequest request)
     {
         var randomBytes = (int)Math.Min(request.Draw, int.MaxValue);
-        var plaintext = request.Reveal ? exchange.Scratch : null;
+        var plaintext = request.Reveal ? exchange.Scratch : null; // The buffer that receives it, if it is wanted.
         return Call(request.Request, request.Key)
             .Then(call => exchange.Module.KeyTokens.Seal(exchange.Caller, call, request.Token, request.Context, request.Data, randomBytes, plaintext))
             .Map(ciphertext => new SealDataReply(ciphertext, exchange.Scratch.Written));
@@ -148,6 +148,6 @@ internal static class KeyTokens
     public static async ValueTask<Outcome<KeepTokensFromReply>> KeepFromAsync(Exchange exchange, KeepTokensFromRequest request, CancellationToken cancel) =>
         (await exchange.Module.KeyTokens.KeepFromAsync(exchange.Caller, request.Epoch, cancel)).Map(epoch => new KeepTokensFromReply(epoch));
 
-    public static Outcome<KmsCall> Call(string request, string key) =>
-        Guid.TryParseExact(request, "D", out var id) && KmsKeyId.TryParse(key, out var parsed) ? new KmsCall(id, parsed) : BadCall;
+    public static Outcome<KmsCall> Call(string requestUuid, string key) =>
+        Guid.TryParseExact(requestUuid, "D", out var id) && KmsKeyId.TryParse(key, out var keyId) ? new KmsCall(id, keyId) : BadCall;
 }

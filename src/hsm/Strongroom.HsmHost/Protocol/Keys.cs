@@ -8,7 +8,7 @@ internal static class Keys
 {
     public static async ValueTask<Outcome<GenerateKeyReply>> GenerateAsync(Exchange exchange, GenerateKeyRequest request, CancellationToken cancel)
     {
-        var made = await exchange.Module.Keys.GenerateAsync(
+        var created = await exchange.Module.Keys.GenerateAsync(
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
@@ -17,12 +17,12 @@ internal static class Keys
             cancel,
             Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum)
         );
-        return made.IsOk ? new GenerateKeyReply(made.Value.Value) : made.Cause;
+        return created.Map(handle => new GenerateKeyReply(handle.Value));
     }
 
     public static async ValueTask<Outcome<GenerateKeyPairReply>> GeneratePairAsync(Exchange exchange, GenerateKeyPairRequest request, CancellationToken cancel)
     {
-        var made = await exchange.Module.Keys.GeneratePairAsync(
+        var created = await exchange.Module.Keys.GeneratePairAsync(
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
@@ -32,9 +32,10 @@ internal static class Keys
             cancel,
             Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum)
         );
-        return made.IsOk ? new GenerateKeyPairReply(made.Value.Public.Value, made.Value.Private.Value) : made.Cause;
+        return created.IsOk ? new GenerateKeyPairReply(created.Value.Public.Value, created.Value.Private.Value) : created.Cause;
     }
 
+    /// <summary>Generates a key or key pair, unless its label is in use. Then the reply's handle is null.</summary>
     public static async ValueTask<Outcome<GenerateUniqueKeyReply>> GenerateUniqueAsync(
         Exchange exchange,
         GenerateUniqueKeyRequest request,
@@ -50,26 +51,26 @@ internal static class Keys
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, exchange.Peer.Closed);
         try
         {
-            Outcome<ObjectHandle> made;
+            Outcome<ObjectHandle> created;
             if (request.PublicTemplate.Length == 0)
             {
-                made = await keys.GenerateAsync(exchange.Caller, session, creation, mechanism, template, ended.Token, terms);
+                created = await keys.GenerateAsync(exchange.Caller, session, creation, mechanism, template, ended.Token, terms);
             }
             else
             {
                 var publicTemplate = Templates.From(request.PublicTemplate);
                 var pair = await keys.GeneratePairAsync(exchange.Caller, session, creation, mechanism, publicTemplate, template, ended.Token, terms);
-                made = pair.Map(handles => handles.Private);
+                created = pair.Map(handles => handles.Private);
             }
 
-            if (made.IsOk)
+            if (created.IsOk)
             {
-                return new GenerateUniqueKeyReply(made.Value.Value);
+                return new GenerateUniqueKeyReply(created.Value.Value);
             }
 
-            return made.Cause == Refusals.LabelInUse ? new GenerateUniqueKeyReply(Handle: null) : made.Cause;
+            return created.Cause == Refusals.LabelInUse ? new GenerateUniqueKeyReply(Handle: null) : created.Cause;
         }
-        catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
+        catch (OperationCanceledException) when (!stopping.IsCancellationRequested) // The client has disconnected.
         {
             return Refusals.CreationCancelled;
         }
@@ -107,7 +108,7 @@ internal static class Keys
 
     public static async ValueTask<Outcome<UnwrapKeyReply>> UnwrapAsync(Exchange exchange, UnwrapKeyRequest request, CancellationToken cancel)
     {
-        var made = await exchange.Module.Keys.UnwrapAsync(
+        var created = await exchange.Module.Keys.UnwrapAsync(
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
@@ -118,12 +119,12 @@ internal static class Keys
             cancel,
             Sharing.Terms(request.ShareWith, request.ManageQuorum, request.UseQuorum)
         );
-        return made.IsOk ? new UnwrapKeyReply(made.Value.Value) : made.Cause;
+        return created.Map(handle => new UnwrapKeyReply(handle.Value));
     }
 
     public static async ValueTask<Outcome<DeriveKeyReply>> DeriveAsync(Exchange exchange, DeriveKeyRequest request, CancellationToken cancel)
     {
-        var made = await exchange.Module.Keys.DeriveAsync(
+        var created = await exchange.Module.Keys.DeriveAsync(
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
@@ -132,12 +133,12 @@ internal static class Keys
             Templates.From(request.Template),
             cancel
         );
-        return made.IsOk ? new DeriveKeyReply(made.Value.Value) : made.Cause;
+        return created.Map(handle => new DeriveKeyReply(handle.Value));
     }
 
     public static async ValueTask<Outcome<EncapsulateKeyReply>> EncapsulateAsync(Exchange exchange, EncapsulateKeyRequest request, CancellationToken cancel)
     {
-        var made = await exchange.Module.Keys.EncapsulateAsync(
+        var created = await exchange.Module.Keys.EncapsulateAsync(
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
@@ -146,12 +147,12 @@ internal static class Keys
             Templates.From(request.Template),
             cancel
         );
-        return made.IsOk ? new EncapsulateKeyReply(made.Value.Ciphertext, made.Value.Key.Value) : made.Cause;
+        return created.IsOk ? new EncapsulateKeyReply(created.Value.Ciphertext, created.Value.Key.Value) : created.Cause;
     }
 
     public static async ValueTask<Outcome<DecapsulateKeyReply>> DecapsulateAsync(Exchange exchange, DecapsulateKeyRequest request, CancellationToken cancel)
     {
-        var made = await exchange.Module.Keys.DecapsulateAsync(
+        var created = await exchange.Module.Keys.DecapsulateAsync(
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
@@ -161,6 +162,6 @@ internal static class Keys
             Templates.From(request.Template),
             cancel
         );
-        return made.IsOk ? new DecapsulateKeyReply(made.Value.Value) : made.Cause;
+        return created.Map(handle => new DecapsulateKeyReply(handle.Value));
     }
 }

@@ -31,19 +31,21 @@ internal static class KmsServers
 
     public static Outcome<ListTokenEpochsReply> ListEpochs(Exchange exchange, ListTokenEpochsRequest request)
     {
-        var newest = exchange.Module.KmsServers.ListEpochs(exchange.Caller).Map(epochs => epochs.TakeLast(MaxEpochs));
-        return newest.Map(epochs => new ListTokenEpochsReply([
-            .. epochs.Select(epoch => new WireTokenEpoch(epoch.Number, Seconds(epoch.Begun), Seconds(epoch.Ends), JoinNames(epoch.WaitsFor))),
-        ]));
+        var epochs = exchange.Module.KmsServers.ListEpochs(exchange.Caller);
+        if (!epochs.IsOk)
+        {
+            return epochs.Cause;
+        }
+
+        var newest = epochs.Value.TakeLast(MaxEpochs);
+        return new ListTokenEpochsReply([
+            .. newest.Select(epoch => new WireTokenEpoch(epoch.Number, Seconds(epoch.Begun), Seconds(epoch.Ends), JoinNames(epoch.WaitsFor))),
+        ]);
     }
 
     private static ulong Seconds(DateTimeOffset? time) => (ulong)(time?.ToUnixTimeSeconds() ?? 0);
 
-    private static string JoinNames(IReadOnlyList<string> names)
-    {
-        var joined = string.Join(", ", names);
-        return ProtocolText.Cut(joined, MaxNamesLength);
-    }
+    private static string JoinNames(IReadOnlyList<string> names) => ProtocolText.Cut(string.Join(", ", names), MaxNamesLength);
 
     public static async ValueTask<Outcome<PermitRightsReply>> PermitRightsAsync(Exchange exchange, PermitRightsRequest request, CancellationToken cancel) =>
         (await exchange.Module.Rights.PermitAsync(exchange.Caller, request.Act, cancel)).Map(isRequired => new PermitRightsReply(isRequired));

@@ -48,7 +48,7 @@ internal static class LocalSockets
             return NotConnected;
         }
 
-        // The setting may have changed since ConnectLocalSocket. The barrier ensures that either this check or ClientTrust notices that.
+        // Admins may have forbidden local sockets meanwhile. With the barrier, this check or ClientTrust sees that.
         exchange.Peer.HasMoved = true;
         Interlocked.MemoryBarrier();
         if (!exchange.Module.Cluster.AllowsLocalSocket)

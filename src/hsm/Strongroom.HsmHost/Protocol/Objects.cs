@@ -9,19 +9,19 @@ internal static class Objects
 {
     public static async ValueTask<Outcome<CreateObjectReply>> CreateAsync(Exchange exchange, CreateObjectRequest request, CancellationToken cancel)
     {
-        var made = await exchange.Module.Objects.CreateAsync(
+        var created = await exchange.Module.Objects.CreateAsync(
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
             Templates.From(request.Template),
             cancel
         );
-        return made.IsOk ? new CreateObjectReply(made.Value.Value) : made.Cause;
+        return created.Map(handle => new CreateObjectReply(handle.Value));
     }
 
     public static async ValueTask<Outcome<CopyObjectReply>> CopyAsync(Exchange exchange, CopyObjectRequest request, CancellationToken cancel)
     {
-        var made = await exchange.Module.Objects.CopyAsync(
+        var created = await exchange.Module.Objects.CopyAsync(
             exchange.Caller,
             new SessionId(request.Session),
             new CreationNumber(request.Creation),
@@ -29,7 +29,7 @@ internal static class Objects
             Templates.From(request.Template),
             cancel
         );
-        return made.IsOk ? new CopyObjectReply(made.Value.Value) : made.Cause;
+        return created.Map(handle => new CopyObjectReply(handle.Value));
     }
 
     public static async ValueTask<Outcome<CancelCreationReply>> CancelCreationAsync(Exchange exchange, CancelCreationRequest request, CancellationToken cancel)

@@ -37,17 +37,17 @@ internal static class Operations
             return UnknownUse;
         }
 
-        var done = exchange.Module.Crypto.Perform(
+        var generatedIv = exchange.Module.Crypto.Perform(
             exchange.Caller,
             new SessionId(request.Session),
             use,
             Templates.From(request.Mechanism),
             new ObjectHandle(request.Key),
             request.Data.Span,
-            request.Signature is { } signature ? signature.Span : default,
+            request.Signature.GetValueOrDefault().Span,
             exchange.Scratch
         );
-        return done.IsOk ? new PerformReply(exchange.Scratch.Written, done.Value.Bytes) : done.Cause;
+        return generatedIv.IsOk ? new PerformReply(exchange.Scratch.Written, generatedIv.Value.Bytes) : generatedIv.Cause;
     }
 
     public static Outcome<PerformForReply> PerformFor(Exchange exchange, PerformForRequest request)
@@ -57,12 +57,12 @@ internal static class Operations
             return UnknownUse;
         }
 
-        if (!Guid.TryParseExact(request.Request, "D", out var id))
+        if (!Guid.TryParseExact(request.Request, "D", out var requestId))
         {
             return NoRequestId;
         }
 
-        var done = exchange.Module.Crypto.Perform(
+        var generatedIv = exchange.Module.Crypto.Perform(
             exchange.Caller,
             new SessionId(request.Session),
             use,
@@ -71,9 +71,9 @@ internal static class Operations
             request.Data.Span,
             signature: default,
             exchange.Scratch,
-            id
+            requestId
         );
-        return done.IsOk ? new PerformForReply(exchange.Scratch.Written, done.Value.Bytes) : done.Cause;
+        return generatedIv.IsOk ? new PerformForReply(exchange.Scratch.Written, generatedIv.Value.Bytes) : generatedIv.Cause;
     }
 
     public static Outcome<BeginReply> Begin(Exchange exchange, BeginRequest request)
@@ -84,8 +84,8 @@ internal static class Operations
         }
 
         var mechanism = Templates.From(request.Mechanism);
-        var begun = exchange.Module.Crypto.Begin(exchange.Caller, new SessionId(request.Session), use, mechanism, new ObjectHandle(request.Key));
-        return begun.IsOk ? new BeginReply(begun.Value.Bytes) : begun.Cause;
+        var generatedIv = exchange.Module.Crypto.Begin(exchange.Caller, new SessionId(request.Session), use, mechanism, new ObjectHandle(request.Key));
+        return generatedIv.IsOk ? new BeginReply(generatedIv.Value.Bytes) : generatedIv.Cause;
     }
 
     public static Outcome<UpdateReply> Update(Exchange exchange, UpdateRequest request)

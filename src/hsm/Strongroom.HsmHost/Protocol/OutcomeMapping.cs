@@ -1,6 +1,6 @@
 namespace Strongroom.HsmHost.Protocol;
 
-/// <summary>Converts outcomes of the module to replies.</summary>
+/// <summary>Converts outcomes of the module to replies. A refusal is passed on unchanged.</summary>
 internal static class OutcomeMapping
 {
     public static Outcome<TReply> With<TReply>(this Outcome outcome, TReply reply) => outcome.IsOk ? reply : outcome.Cause;

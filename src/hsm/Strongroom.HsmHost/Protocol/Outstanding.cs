@@ -57,7 +57,6 @@ internal sealed class Outstanding(ConnectionLimits limits)
         }
     }
 
-    /// <summary>Completes when no request is running.</summary>
     public async Task AllGivenAsync()
     {
         while (Volatile.Read(ref _free) != limits.RequestsInFlight)

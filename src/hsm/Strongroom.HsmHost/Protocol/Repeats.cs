@@ -6,7 +6,8 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Answers a repeated request with the reply to its first attempt, so that it takes effect once.</summary>
 internal static partial class Repeats
 {
-    /// <summary>False for a repeated request. After true, execute the request and call <see cref="End"/>.</summary>
+    /// <summary>Registers a request's first attempt. Then execute it and call <see cref="End"/>.</summary>
+    /// <returns>False if the client has sent this request before.</returns>
     public static bool TryBegin(Exchange exchange, Keeping keeping) =>
         RepliesOf(exchange, keeping) is not { } replies || TryBegin(exchange, replies, keeping.Kind);
 
@@ -61,6 +62,7 @@ internal static partial class Repeats
         return new GetLostReplyReply(isKnown ? exchange.Scratch.Written[Frames.PrefixSize..] : default);
     }
 
+    // Returns the kept replies of the session or instance. Null if a repetition of this request can't be recognised.
     private static KeptReplies? RepliesOf(Exchange exchange, Keeping keeping)
     {
         // Clients with version 1 of the protocol use the same ids on each connection.

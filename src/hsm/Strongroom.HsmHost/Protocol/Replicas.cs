@@ -6,6 +6,7 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Functions that copy users and keys between a cluster and its clones.</summary>
 internal static class Replicas
 {
+    /// <summary>Exports a key for a clone of the cluster, or a user if the request names no key.</summary>
     public static async ValueTask<Outcome<SendReplicaReply>> SendAsync(Exchange exchange, SendReplicaRequest request, CancellationToken cancel)
     {
         var sent =

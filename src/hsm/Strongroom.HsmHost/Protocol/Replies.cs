@@ -30,24 +30,24 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
     public void ReleaseLock() => _lock.Release();
 
     /// <summary>Sends the written replies. Only the current writer can call this.</summary>
-    /// <param name="tellsOfEventsOf">The client whose events must be on disk first. Null for mere key uses.</param>
+    /// <param name="auditedCaller">Its audit events must be on disk first. Null if it has only used keys.</param>
     /// <exception cref="AuditFailedException">The events can't be logged. The replies are not sent, and the connection ends.</exception>
     /// <exception cref="TimeoutException">The client does not read its replies. The connection ends.</exception>
     /// <exception cref="IOException">The client has closed the connection.</exception>
-    public async ValueTask SendAsync(CallingInstance? tellsOfEventsOf)
+    public async ValueTask SendAsync(CallingInstance? auditedCaller)
     {
-        await SettleAuditAsync(tellsOfEventsOf);
+        await SettleAuditAsync(auditedCaller);
         await FlushAsync();
     }
 
     /// <summary>Sends the reply to a request outside the loop, together with other replies that are waiting.</summary>
-    /// <param name="tellsOfEvents">Whether the reply may report events other than uses of keys.</param>
-    public async Task SendLaterAsync(FrameBuffer reply, bool tellsOfEvents)
+    /// <param name="reportsAuditEvents">Whether the reply may report events other than uses of keys.</param>
+    public async Task SendLaterAsync(FrameBuffer reply, bool reportsAuditEvents)
     {
         try
         {
             // Wait for the log before waiting to write. Otherwise this reply would also wait for the events of other requests.
-            await SettleAuditAsync(tellsOfEvents ? peer.Caller : null);
+            await SettleAuditAsync(reportsAuditEvents ? peer.Caller : null);
 
             // The last of the waiting writers flushes for all of them.
             Interlocked.Increment(ref _waitingWriters);
@@ -80,11 +80,11 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
     }
 
     // Waits until the events are logged. If they can't be logged, the connection ends without sending the replies.
-    private async ValueTask SettleAuditAsync(CallingInstance? tellsOfEventsOf)
+    private async ValueTask SettleAuditAsync(CallingInstance? auditedCaller)
     {
         try
         {
-            await peer.Module.Audit.SettleAsync(tellsOfEventsOf);
+            await peer.Module.Audit.SettleAsync(auditedCaller);
         }
         catch (AuditFailedException e)
         {

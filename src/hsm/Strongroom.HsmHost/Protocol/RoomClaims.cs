@@ -8,7 +8,7 @@ internal static class RoomClaims
     /// <returns>Null if the function needs no space, because it has no event or the log can count its events.</returns>
     public static RoomClaim? Of(ServedFunction served) => served.IsFromAnyView || served.IsListing ? null : Of(served.Function);
 
-    // Returns the function's claim to space in the audit log. Null means that it needs no space.
+    // Returns with which priority the function gets space in the audit log. Null: it needs no space.
     private static RoomClaim? Of(Function function) =>
         function switch
         {

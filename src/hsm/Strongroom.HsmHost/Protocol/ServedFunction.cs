@@ -20,9 +20,8 @@ internal abstract class ServedFunction
     /// <summary>Whether the function is served if reading the store fails, as long as this HSM's view is still valid.</summary>
     public bool IsListing { get; private set; }
 
-    /// <summary>Returns the maximum length of the reply to a short request, in bytes. 0 if the reply is always short.</summary>
-    /// <param name="request">A request for this function. If the result is not 0, the caller must start the exchange again before it serves
-    /// the request.</param>
+    /// <summary>Returns the most bytes in the reply to a short request, or 0 if the reply is always short.</summary>
+    /// <remarks>Unless the result is 0, this has read the request, so start the exchange again to serve it.</remarks>
     /// <exception cref="WireFormatException">The fields do not belong to this function.</exception>
     public virtual int ReplyBytes(Exchange request) => 0;
 
@@ -109,6 +108,7 @@ internal abstract class ServedFunction
                 return ValueTask.CompletedTask; // The request is served again outside the reading loop.
             }
 
+            // No reply is kept here if the function has no such rule, or if DeferredRequests keeps it.
             if (_keeping?.Invoke(exchange, request) is not { } keeping || IsDeferred)
             {
                 Answer(exchange, request);
@@ -147,7 +147,8 @@ internal abstract class ServedFunction
 
         private void Answer(Exchange exchange, in TRequest request)
         {
-            // These handlers never wait, so each thread runs at most one. The log's reserve covers their events, and a use of a key takes no further lock.
+            // While the audit log has room, skip the reservation and its lock. The log's reserve is enough for these
+            // handlers: they never wait, so each thread runs at most one.
             if (exchange.Module.Audit.Admits)
             {
                 exchange.Answer(handler(exchange, request));
@@ -187,8 +188,8 @@ internal abstract class ServedFunction
         public override async ValueTask ServeAsync(Exchange exchange, CancellationToken stopping)
         {
             var request = exchange.Reader.Fields<TRequest>();
-            var textBytes = request is PermitRightsRequest rights ? Encoding.UTF8.GetByteCount(rights.Act) : 0;
-            using var room = ReserveRoom(exchange, textBytes);
+            var eventTextBytes = request is PermitRightsRequest rights ? Encoding.UTF8.GetByteCount(rights.Act) : 0;
+            using var room = ReserveRoom(exchange, eventTextBytes);
             exchange.Answer(room is null ? Refusals.AuditFull : await handler(exchange, request, stopping));
         }
     }

@@ -90,6 +90,6 @@ internal static class Users
     private static bool TryRole(ulong number, out Role role)
     {
         role = (Role)number;
-        return number is >= (ulong)Role.Admin and <= (ulong)Role.UnactivatedAdmin or (ulong)Role.Auditor;
+        return number is (>= (ulong)Role.Admin and <= (ulong)Role.UnactivatedAdmin) or (ulong)Role.Auditor;
     }
 }

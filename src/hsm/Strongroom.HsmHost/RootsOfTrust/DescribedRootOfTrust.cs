@@ -48,21 +48,21 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
             Shamir.Require();
         }
 
-        var parameters = choice.Kind.HasPassphrase() ? PassphraseRootOfTrust.NewParameters(passphrase).Encoded.ToArray() : null;
-        using var passphraseKey = await StretchAsync(parameters, passphrase, cancel);
+        var hashParameters = choice.Kind.HasPassphrase() ? PassphraseRootOfTrust.NewParameters(passphrase).Encoded.ToArray() : null;
+        using var passphraseKey = await StretchAsync(hashParameters, passphrase, cancel);
         var hasTpmOrExternalKey = choice.Device is not null || choice.External is not null;
         using var secret = hasTpmOrExternalKey ? SecretBuffer.Random(Aead.KeySize) : null;
-        using var wrapping = CreateWrappingKey(secret, passphraseKey, hsm);
+        using var wrappingKey = CreateWrappingKey(secret, passphraseKey, hsm);
         var shares = choice.Set is null ? null : ShareSlot.Seal(choice.Set, root, hsm);
         try
         {
-            var (tpm, count) = choice.Device is null ? default : TpmSlot.Create(directory, choice.Device, choice.Pcrs, secret!, root);
+            var (tpm, counterValue) = choice.Device is null ? default : TpmSlot.Create(directory, choice.Device, choice.Pcrs, secret!, root);
             var external = choice.External is { } key ? new ExternalKeyProgram(choice.Kind, key, directory, hsm).Wrap(secret!) : null;
-            var sealedKey = wrapping?.Seal(PassphraseRootOfTrust.Item, root.Bytes);
+            var sealedKey = wrappingKey?.Seal(PassphraseRootOfTrust.Item, root.Bytes);
             var format = external is null ? 1 : 2;
-            var file = new RootFile(format, choice.Kind.Name(), shares, tpm, parameters, sealedKey, []) { External = external };
+            var file = new RootFile(format, choice.Kind.Name(), shares, tpm, hashParameters, sealedKey, []) { External = external };
             var prepared = new DescribedRootOfTrust(directory, hsm, file.SignedBy(root));
-            prepared.CounterOf(root)?.Write(count, head);
+            prepared.CounterOf(root)?.Write(counterValue, head);
             if (external is not null)
             {
                 prepared.OpenUnattended()?.Dispose(); // Throws if the external key does not return the secret.
@@ -91,6 +91,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
         }
 
         var path = Path.Combine(directory, RootFile.Item);
+        // Keep the old file open, so that its content can be overwritten after the new one has replaced it.
         using var previous = File.Exists(path) ? File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete) : null;
         StateFile.Write(path, file.Encode());
         if (previous is not null)
@@ -129,7 +130,8 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
             return Open(passphraseKey: null) ?? throw new TpmException($"the TPM's secret does not open {RootFile.Item}: the file was changed");
         }
 
-        // Throws if the TPM refuses. No unseal would show that: a stored passphrase is sent only if it opens the key.
+        // A person must unseal. Test the TPM now, which throws if it refuses. Otherwise that could stay unnoticed,
+        // because a stored passphrase is sent to the HSM only if it opens the key.
         file.Tpm?.Unseal().Dispose();
         return null;
     }
@@ -159,8 +161,8 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     private static async Task<SecretBuffer?> StretchAsync(byte[]? parameters, ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
         parameters is null ? null : await PasswordHash.DeriveKeyAsync(passphrase, PasswordParameters.Parse(parameters), Aead.KeySize, cancel);
 
-    // The passphrase is mixed in here and is not the TPM's password. So wrong guesses never lock the TPM, and a broken TPM chip does not
-    // reveal the key.
+    // Returns the key that encrypts the root key, or null if only shares do. The passphrase is mixed in here instead of
+    // being the TPM's password. So wrong guesses never lock the TPM, and a broken TPM chip does not reveal the key.
     private static RootKey? CreateWrappingKey(SecretBuffer? secret, SecretBuffer? passphraseKey, string hsm)
     {
         if (secret is not null && passphraseKey is not null)
@@ -171,7 +173,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
         return (secret ?? passphraseKey) is { } onlyPart ? new RootKey(SecretBuffer.CopyOf(onlyPart.Span), hsm) : null;
     }
 
-    private ExternalEnvelope? Envelope() => file.External is { } slot ? new(1, slot.Wrapped, file.SealedKey!) : null;
+    private ExternalEnvelope? Envelope() => file.External is { } slot ? new(Format: 1, slot.Wrapped, file.SealedKey!) : null;
 
     private RootKey? Open(SecretBuffer? passphraseKey, bool checksCounter = true)
     {

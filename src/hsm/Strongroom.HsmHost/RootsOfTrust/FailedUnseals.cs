@@ -10,8 +10,7 @@ internal sealed class FailedUnseals(StateDirectory state)
     // Also kept in memory, so that guesses still count while the disk is full.
     private int _count;
 
-    /// <summary>Counts a wrong passphrase, if the setting is on.</summary>
-    /// <returns>Whether the limit is reached.</returns>
+    /// <summary>Counts a wrong passphrase, if the setting is on. Returns whether the limit is reached.</summary>
     public bool Add()
     {
         if (state.Hsm.ZeroizeAfterFailedUnseals is not { } limit)

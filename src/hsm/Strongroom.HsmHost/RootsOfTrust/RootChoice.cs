@@ -82,7 +82,7 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
         return Kind.Name() + (Device is null ? "" : $", PCRs {pcrs}") + (Set is null ? "" : $", {Set.Summary}");
     }
 
-    private static ExternalKey? ChooseKey(RootOfTrustKind kind, string? name, string? variablesFile, ExternalKey? existing)
+    private static ExternalKey? ChooseKey(RootOfTrustKind kind, string? name, string? variablesFile, ExternalKey? existingKey)
     {
         if (!kind.HasExternalKey())
         {
@@ -94,9 +94,9 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
         }
 
         var chosenName = name
-            ?? existing?.Name
+            ?? existingKey?.Name
             ?? throw new StateException($"the root of trust {kind.Name()} needs a key. Add --external-key, as docs/operate/external-keys.md describes");
-        var key = new ExternalKey(chosenName, variablesFile ?? existing?.VariablesFile);
+        var key = new ExternalKey(chosenName, variablesFile ?? existingKey?.VariablesFile);
         return key.Check() is { } fault ? throw new StateException(fault) : key;
     }
 }

@@ -84,7 +84,7 @@ internal sealed record RootFile(int Format, string RootOfTrust, ShareSlot? Share
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, RootJson.Default.RootFile);
 
-    // Uses a hash, because libcrypto limits the length of HKDF's info, which contains the name of an item.
+    // Returns the item name that binds the tag to all fields. They are hashed, because libcrypto limits HKDF's info.
     private string Statement()
     {
         var fields = string.Join('\n', RootOfTrust, Shares?.Set.Statement, Hex(Shares?.Envelope), Tpm?.Statement, Hex(Passphrase), Hex(SealedKey));

@@ -39,7 +39,6 @@ internal sealed class RootKey(SecretBuffer key, string hsm) : IDisposable
     public SecretBuffer Open(string item, ReadOnlySpan<byte> sealedItem) =>
         TryOpen(item, sealedItem) ?? throw new StateException($"{item} was changed, or was not sealed by this HSM's root of trust");
 
-    /// <summary>Decrypts an item. Returns null if this fails.</summary>
     public SecretBuffer? TryOpen(string item, ReadOnlySpan<byte> sealedItem)
     {
         if (sealedItem.Length < HeaderSize + Aead.TagSize || sealedItem[0] != FormatVersion)

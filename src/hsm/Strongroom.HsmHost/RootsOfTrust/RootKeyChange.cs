@@ -73,12 +73,13 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
     public void DiscardDrafts() =>
         Zeroization.Shred(state.Path, [MarkItem, RootFile.Item + ".new", .. FindItems("*.sealed" + DraftSuffix + "*"), AnchoredStore.AnchorItem + DraftSuffix]);
 
-    private void WriteDrafts(RootKey next, bool replacesMemberKey)
+    private void WriteDrafts(RootKey newRoot, bool replacesMemberKey)
     {
         DiscardDrafts();
-        state.WriteSealed(next, MarkItem, []);
+        state.WriteSealed(newRoot, MarkItem, []);
 
-        // The new root of trust has its own counter. Items that the root key does not open are damaged, or belong to the previous root of trust.
+        // Skip the rollback counters, because the new root of trust has its own. Also skip items that the root key
+        // does not open: they are damaged, or belong to the previous root of trust.
         foreach (var item in FindItems("*.sealed").Where(item => !item.StartsWith(RollbackCounter.Prefix, StringComparison.Ordinal)))
         {
             using var content = state.TryReadSealed(root, item);
@@ -93,7 +94,7 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
             MemberKey.Replace(state, root, Write);
         }
 
-        void Write(string item, ReadOnlySpan<byte> content) => StateFile.Write(state.File(item + DraftSuffix), next.Seal(item, content));
+        void Write(string item, ReadOnlySpan<byte> content) => StateFile.Write(state.File(item + DraftSuffix), newRoot.Seal(item, content));
     }
 
     private void UseDrafts()

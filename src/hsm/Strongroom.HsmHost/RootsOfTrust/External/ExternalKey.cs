@@ -38,7 +38,7 @@ internal sealed record ExternalKey(string Name, string? VariablesFile)
     /// <summary>Whether the key may be in another Strongroom. Only the endpoint shows that an ARN is at AWS.</summary>
     public bool MayBeInDeployment() =>
         Name.StartsWith("arn:", StringComparison.Ordinal)
-            ? !(File.Exists(VariablesFile) && File.ReadLines(VariablesFile).Any(IsEndpointOfAws))
+            ? !File.Exists(VariablesFile) || !File.ReadLines(VariablesFile).Any(IsEndpointOfAws)
             : Name.Contains("libstrongroom_pkcs11", StringComparison.Ordinal);
 
     public override string ToString() => VariablesFile is null ? Name : $"{Name} with the variables in {VariablesFile}";

@@ -15,7 +15,7 @@ internal sealed class ExternalKeyProgram(RootOfTrustKind kind, ExternalKey key, 
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(45);
 
-    // An HSM that belongs to no deployment shares no files with others.
+    // DIR for an HSM in DIR/hsms/HSM. Any other HSM shares no files, so it gets its own directory.
     private string Deployment => new DirectoryInfo(state).Parent is { Name: "hsms", Parent: { } deployment } ? deployment.FullName : Path.GetFullPath(state);
 
     public ExternalSlot Wrap(SecretBuffer secret) => new(key, Call("wrap", secret.Span));

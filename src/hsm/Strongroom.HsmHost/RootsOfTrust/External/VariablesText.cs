@@ -29,7 +29,7 @@ internal static class VariablesText
         return $" [{string.Join(", ", variables)}] (checksum {Convert.ToHexStringLower(checksum)})";
     }
 
-    // Returns a NAME=VALUE line as approvers see it, and null for any other line.
+    // Returns a NAME=VALUE line as approvers see it. Null for other lines, or if the value is empty or begins with "=".
     private static string? Describe(string line)
     {
         if (line.Split('=', 2) is not [var name, [not '=', ..] value] || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'))
