@@ -77,6 +77,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         }
     }
 
+    // Returns whether the journal has an entry of an earlier run. Unless that run paused, checks the repeated options.
     private bool TryResume(Procedure procedure)
     {
         var entry = _journal.Find(procedure.Command, procedure.Cluster);
@@ -100,7 +101,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         }
     }
 
-    // Writes the journal entry before the step, because nothing else names the procedure after a power cut in it.
+    // Writes the journal entry before the first step, so that an entry exists after a power cut during that step.
     private async Task RunFirstAsync(Procedure procedure, ProcedureStep step, CancellationToken cancel)
     {
         var clustersBefore = DeploymentFile.Read(layout).Clusters.Length;
@@ -112,14 +113,13 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         catch
         {
             var hasNewCluster = DeploymentFile.Read(layout).Clusters.Length != clustersBefore;
-            var hasChangedSomething = hasNewCluster || procedure.HasBegun?.Invoke() == true;
-            if (!hasChangedSomething)
+            if (hasNewCluster || procedure.HasBegun?.Invoke() == true)
             {
-                _journal.Withdraw(procedure.Command, procedure.Cluster);
+                RecordFailure(procedure);
             }
             else
             {
-                RecordFailure(procedure);
+                _journal.Withdraw(procedure.Command, procedure.Cluster); // Nothing has changed.
             }
 
             throw;
@@ -129,7 +129,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
     private void Record(Procedure procedure, ProcedureStep step) => ChangeEntry(procedure, earlier =>
         {
             var merged = earlier is null ? null : new RepeatedOptions(procedure, earlier).Merge();
-            return new(procedure.Command, procedure.Cluster, merged ?? procedure.OptionsToContinue!, step.Name)
+            return new JournalEntry(procedure.Command, procedure.Cluster, merged ?? procedure.OptionsToContinue!, step.Name)
             {
                 StepId = step.Id,
                 Process = ProcessMark.Own,

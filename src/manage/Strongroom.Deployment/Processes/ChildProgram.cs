@@ -34,10 +34,8 @@ public sealed record ChildProgram(string Name, string File, IReadOnlyList<string
     /// <summary>Consecutive arguments that identify the program's process. Other arguments can differ between releases.</summary>
     public IReadOnlyList<string> Identity { get; init; } = Arguments;
 
-    /// <summary>
-    /// Whether a new supervisor replaces the running process instead of taking it over. Such a process is also the first that the kernel ends when the machine
-    /// has no memory left.
-    /// </summary>
+    /// <summary>Whether a new supervisor replaces its process instead of taking it over. The kernel also ends such a
+    /// process first when memory runs out.</summary>
     public bool IsReplaceable { get; init; }
 
     /// <summary>Finds the running process of this program, even if another process started it. Null if there is none.</summary>
@@ -47,6 +45,7 @@ public sealed record ChildProgram(string Name, string File, IReadOnlyList<string
     /// <summary>Whether a process is etcd's <see cref="StandIn"/> and not etcd. Not valid for other programs.</summary>
     internal static bool IsStandIn(ProcessHandle process) => process.CommandLine.Contains("--part");
 
-    // Looks for a stand-in even if StandIn is null, because a command does not know whether the service uses one.
+    // Only a program that stops by SIGKILL can have a stand-in. StandIn is ignored, because a command does not know
+    // whether the service uses one.
     private ProcessHandle? FindStandIn() => StopsByKill ? ProcessHandle.Running("strongroom", Identity) : null;
 }

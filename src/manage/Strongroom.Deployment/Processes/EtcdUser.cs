@@ -14,16 +14,13 @@ public static class EtcdUser
     public static uint? Find(Layout layout) => FindName(layout) is { } name ? UnixUser.RequireOther(layout, Variable, name) : null;
 
     /// <summary>Returns the program that runs a member as the right user. The choice must not depend on anything that this user can change.</summary>
-    public static ChildProgram Apply(Layout layout, ChildProgram etcd)
-    {
-        var user = FindName(layout);
-        return user is null ? etcd : WithStandIn(layout, etcd, user);
-    }
+    public static ChildProgram Apply(Layout layout, ChildProgram etcd) => FindName(layout) is { } user ? WithStandIn(layout, etcd, user) : etcd;
 
-    /// <summary>Like <see cref="Apply"/>. Commands lack the service's variable, so use the launcher's user.</summary>
+    /// <summary>Like <see cref="Apply"/>, for commands. Without the variable, it takes the launcher's user.</summary>
     public static ChildProgram ApplyToTemporary(Layout layout, ChildProgram etcd)
     {
-        var user = FindName(layout) ?? UnixUser.Listening(LauncherUnit.OfEtcd(layout).SocketPath)?.ToString(CultureInfo.InvariantCulture);
+        var launcherSocket = LauncherUnit.OfEtcd(layout).SocketPath;
+        var user = FindName(layout) ?? UnixUser.Listening(launcherSocket)?.ToString(CultureInfo.InvariantCulture);
         return user is not null && EtcdFolders.FindObstacle(layout) is null ? WithStandIn(layout, etcd, user) : etcd;
     }
 

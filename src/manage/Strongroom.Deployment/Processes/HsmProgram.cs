@@ -8,10 +8,7 @@ namespace Strongroom.Deployment.Processes;
 /// </summary>
 public static class HsmProgram
 {
-    /// <summary>
-    /// Describes a start of the program with <paramref name="arguments"/> and a clean environment. The program inherits the standard streams of this process,
-    /// unless they are redirected.
-    /// </summary>
+    /// <summary>Describes a start with a clean environment. Standard streams are inherited unless redirected.</summary>
     public static ProcessStartInfo StartInfo(IEnumerable<string> arguments)
     {
         var start = new ProcessStartInfo(InstalledPrograms.Hsm, arguments);

@@ -27,6 +27,7 @@ public sealed record LauncherUnit(string Name, string Title, string Folder, IRea
         bool Matches(string beginning) => variable.StartsWith(beginning, StringComparison.OrdinalIgnoreCase);
     }
 
+    /// <summary>Returns the unit's full name, which has the same suffix as the deployment's service.</summary>
     public string NameIn(Layout layout) => $"strongroom-{Name}{ServiceUnit.NameFor(layout.Root)?["strongroom".Length..]}";
 
     internal string StartCommand(Layout layout) => $"systemctl start {NameIn(layout)}";

@@ -44,6 +44,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     {
         get
         {
+            // Without a pidfd, the process has ended if its id no longer has the same start time.
             var request = new Poll { Descriptor = (int)handle, Events = Readable };
             return IsInvalid ? ProcFiles.ReadStart(Id) != _started : poll(ref request, 1, 0) > 0;
         }
@@ -76,7 +77,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
         {
             var process = Open(UnixUser.ReadPeer(connection).Pid);
 
-            // If the process had ended before it was opened here, the kernel would have closed the connection.
+            // A closed connection means that the listener has ended, so the id may now belong to another process.
             if (process is not null && connection.Poll(0, SelectMode.SelectRead))
             {
                 process.Dispose();

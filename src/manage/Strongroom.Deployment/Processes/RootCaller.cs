@@ -46,7 +46,7 @@ public static class RootCaller
             var reading = requests.ReadAsync(request).AsTask();
             if (await Task.WhenAny(reading, ended) != reading || await reading != 1)
             {
-                break;
+                break; // The process has ended, or has closed its pipe.
             }
 
             var isDone = await answer((RootRequest)request[0]);

@@ -83,6 +83,7 @@ public static partial class ServiceUnit
         }
     }
 
+    /// <summary>Returns the name of the service for a DIR. Null if no service can run that folder.</summary>
     internal static string? NameFor(string directory)
     {
         if (directory == Home)
@@ -109,7 +110,7 @@ public static partial class ServiceUnit
         return supervisor is null || access($"/proc/{supervisor.Id}/root{path}", mode) == 0;
     }
 
-    // The last part of a control group's path is the unit's name.
+    // Returns the service's name without ".service", or null. It is the last part of a control group's path.
     private static string? UnitOf(IEnumerable<string> controlGroups) =>
         controlGroups.Select(Path.GetFileName).FirstOrDefault(name => name!.EndsWith(Ending, StringComparison.Ordinal))?[..^Ending.Length];
 

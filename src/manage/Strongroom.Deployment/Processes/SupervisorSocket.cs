@@ -33,10 +33,13 @@ public sealed class SupervisorSocket(string path, Func<SupervisorVerb, Cancellat
             var json = await UnixSocketClient.AskAsync(path, [(byte)verb], deadline.Token);
             return JsonSerializer.Deserialize(json, ChildJson.Default.ChildReportArray);
         }
-        catch (Exception error)
-            when (error is SocketException or IOException or JsonException || (error is OperationCanceledException && !cancel.IsCancellationRequested))
+        catch (Exception error) when (error is SocketException or IOException or JsonException)
         {
             return null;
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return null; // The deadline has passed.
         }
     }
 

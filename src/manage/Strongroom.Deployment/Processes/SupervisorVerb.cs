@@ -3,13 +3,9 @@ namespace Strongroom.Deployment.Processes;
 /// <summary>The requests on supervisor.sock and servers.sock. Each request is one byte. Each answer is the list of <see cref="ChildReport"/> as JSON.</summary>
 public enum SupervisorVerb : byte
 {
-    /// <summary>Only report.</summary>
     Report = (byte)'r',
 
-    /// <summary>
-    /// Read strongroom.json again, start new programs, and stop programs that it no longer requires. A program that is being stopped is reported until it has
-    /// ended.
-    /// </summary>
+    /// <summary>Start and stop programs as strongroom.json now says. A program is reported until it has ended.</summary>
     Reload = (byte)'l',
 
     /// <summary>Only for the servers: report just the KMS, without checking it.</summary>

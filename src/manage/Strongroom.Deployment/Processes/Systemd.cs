@@ -37,7 +37,7 @@ public sealed class Systemd(Func<string, string?> variable)
         // Each line of the message is a separate variable, so the text must be one line.
         status = status.ReplaceLineEndings(" ");
 
-        // @ stands for the zero byte with which names of abstract sockets begin. These names are in no file system (unix(7)).
+        // A leading @ means an abstract socket, whose real name begins with a zero byte (unix(7)).
         using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         socket.SendTo(Encoding.UTF8.GetBytes($"READY=1\nSTATUS={status}"), new UnixDomainSocketEndPoint(path[0] == '@' ? '\0' + path[1..] : path));
     }

@@ -14,16 +14,10 @@ public static class UserCommand
     // The kernel sends the parent's death signal when the starting thread ends. So that thread must wait for the command.
     private static int Run(Layout layout, IEnumerable<string> words, CancellationToken stop)
     {
-        string[] command =
-        [
-            .. SystemPrograms.FindSetpriv() is { } setpriv ? [setpriv, "--pdeathsig", "TERM"] : Array.Empty<string>(),
-            "/bin/bash",
-            "-c",
-            ". \"$1\" && shift && exec \"$@\"",
-            "strongroom dev",
-            layout.EnvironmentFile,
-            .. words,
-        ];
+        const string LoadEnvironmentAndRun = ". \"$1\" && shift && exec \"$@\"";
+        string[] endWithParent = SystemPrograms.FindSetpriv() is { } setpriv ? [setpriv, "--pdeathsig", "TERM"] : [];
+        string[] shell = ["/bin/bash", "-c", LoadEnvironmentAndRun, "strongroom dev", layout.EnvironmentFile];
+        string[] command = [.. endWithParent, .. shell, .. words];
         using var process = ChildProcess.Start(new ProcessStartInfo(command[0], command[1..]));
         using var handle = ProcessHandle.Open(process.Id);
         using var stopping = stop.Register(() => handle?.AskToEnd());

@@ -182,11 +182,13 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         var admins = await Customer.PermitJoiningAsync(cancel);
         do
         {
-            var wanted = choices.ChooseHsm(_cluster, Hsms.Length) with { Zone = $"{"abc"[Hsms.Length % 3]}" };
+            var nextZone = "abc"[Hsms.Length % 3];
+            var wanted = choices.ChooseHsm(_cluster, Hsms.Length) with { Zone = $"{nextZone}" };
             await provisioner.AddAsync(_cluster, wanted, passphrase, admins, OwnCommand.In(layout, choices.Command), cancel);
         } while (!await HasAllHsmsAsync(cancel));
     }
 
+    // Also sets _missingUsers for the next step. Users that an admin has deleted don't count as missing.
     private async Task<bool> HasAllUsersAsync(CancellationToken cancel)
     {
         if (_missingUsers is null)
@@ -221,7 +223,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
     {
         var admin = await Customer.AsAdminAsync(cancel);
         var files = new KmsFiles(layout);
-        await files.ServerNameAsync(_cluster, admin, cancel);
+        await files.ServerNameAsync(_cluster, admin, cancel); // Creates the server's identity before the approval.
         await Customer.ApproveAsync(() => files.CreateAsync(_cluster, admin, cancel), cancel);
         progress.Done($"the KMS makes its keys in {_cluster.Cluster}");
     }

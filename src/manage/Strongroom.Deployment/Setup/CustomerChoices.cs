@@ -35,10 +35,10 @@ public abstract class CustomerChoices(Layout layout) : SetupChoices, IAsyncDispo
     /// <summary>Returns the cluster's certificate from the customer's CA, and that CA's own. Both are in PEM.</summary>
     public abstract Task<(string Certificate, string Authority)> SignAsync(GetCertificatesReply certificates, CancellationToken cancel);
 
-    /// <summary>A generated password must be stored first, so that an interrupted run can continue with it.</summary>
+    /// <summary>Returns a user's password. Store a generated one first, so that a repeated run can use it.</summary>
     public abstract byte[] ChoosePassword(string user, Role role);
 
-    /// <summary>For a user that is about to be created. A stored password may be that of a deleted user, and may have leaked.</summary>
+    /// <summary>Returns a new user's password. Don't reuse a stored one: it may be a deleted user's, and leaked.</summary>
     public virtual byte[] ChooseNewPassword(string user, Role role) => ChoosePassword(user, role);
 
     /// <summary>Creates the endpoint, if one is wanted and missing.</summary>

@@ -89,11 +89,9 @@ public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimePro
 
     private async Task CreateAsync(CancellationToken cancel)
     {
-        await using (this)
-        {
-            _creatingFiles = Task.Run(CreateFiles, cancel);
-            await Task.WhenAll(new ClusterSetup(Layout, this, Provisioner, Progress, time).RunAsync(cancel), _creatingFiles);
-        }
+        await using var choices = this;
+        _creatingFiles = Task.Run(CreateFiles, cancel);
+        await Task.WhenAll(new ClusterSetup(Layout, choices, Provisioner, Progress, time).RunAsync(cancel), _creatingFiles);
     }
 
     private void CreateFiles()

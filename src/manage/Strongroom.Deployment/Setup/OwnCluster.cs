@@ -24,7 +24,7 @@ public sealed class OwnCluster(Layout layout, IProgress<ProgressReport> progress
         {
             if (_code.IsKept)
             {
-                _code.Delete(); // of a cluster that was deleted before its activation
+                _code.Delete(); // It belongs to a cluster that was deleted before its activation.
             }
 
             _folder.MarkUnfinished(cluster);

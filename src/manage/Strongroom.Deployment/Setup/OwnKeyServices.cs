@@ -9,7 +9,8 @@ public static class OwnKeyServices
     /// <param name="serial">The serial number of a token of Strongroom's PKCS#11 library.</param>
     public static bool HasToken(Layout layout, string serial) => DeploymentFile.Read(layout).Clusters.Any(cluster => cluster.Cluster == $"cluster-{serial}");
 
-    /// <summary>The access key identifies the KMS also behind a load balancer. A machine that is joining has no access keys yet, so it compares hosts.</summary>
+    /// <summary>Whether an endpoint is this deployment's KMS. The access key shows that even behind a load balancer.
+    /// A machine that is joining has no access keys yet, so it compares hosts.</summary>
     public static bool HasKms(Layout layout, Uri endpoint, string accessKeyId)
     {
         if (new EndpointFiles(layout) is { Exist: true } files)

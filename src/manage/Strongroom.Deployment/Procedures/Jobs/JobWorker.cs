@@ -77,15 +77,15 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
                 or IOException
                 or UnauthorizedAccessException;
 
-    // A person is asked for secrets only after a warning. `upgrade --check` and the manual warn of HSMs before 0.11.0.
-    // For other HSMs, the job first stops once with NeedsPerson.
+    // The turn may ask a person for secrets only if that person was warned. For HSMs before 0.11.0, `upgrade --check`
+    // and the manual give that warning. For other HSMs, the job first stops once with NeedsPerson.
     private JobTurn TurnOf(Job job, JobMember member)
     {
         var commands = person ?? new UnattendedHsmCommands();
-        var isAnnounced = member.IsTooOld || member.Part.State == PartState.NeedsPerson;
+        var wasWarned = member.IsTooOld || member.Part.State == PartState.NeedsPerson;
         return new(layout, cluster, records.OwnHsms.Single(hsm => hsm.Hsm == member.Hsm), job, commands, progress)
         {
-            IsPersonReady = isAnnounced && commands.Source != SecretSource.None,
+            IsPersonReady = wasWarned && commands.Source != SecretSource.None,
         };
     }
 
@@ -96,7 +96,8 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
             throw new RefusalException($"It was interrupted {MaxAttempts} times.", "`strongroom logs` on that machine may say why.");
         }
 
-        ProcedureStep[] approvals = turn.Job.Name == JobNames.Restart ? [] : [ProcedureStep.Check("check the approvals", turn.RequireApprovalsAsync)];
+        var checkApprovals = ProcedureStep.Check("check the approvals", turn.RequireApprovalsAsync);
+        ProcedureStep[] approvals = turn.Job.Name == JobNames.Restart ? [] : [checkApprovals];
         var procedure = new Procedure(kind.Command, [.. approvals, .. kind.Rounds[part.Rounds](turn)]) { Cluster = cluster.Cluster };
         return new ProcedureRunner(layout, progress, TimeProvider.System).RunAsync(procedure, cancel);
     }

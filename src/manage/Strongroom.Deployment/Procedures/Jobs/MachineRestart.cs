@@ -78,7 +78,8 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
         }
     }
 
-    // Ignores changed settings. Otherwise one machine's owner could put a shared setting into effect on the others.
+    // Whether the HSM already runs the installed code, and so needs no restart. Changed settings don't count.
+    // Otherwise one machine's owner could put a shared setting into effect on the others.
     private async Task<bool> IsCurrentAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var report = (await new StatusReader(layout, Time).ReadHsmAsync(hsm.Hsm, cancel)).Report;
@@ -87,9 +88,9 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
 
     private async Task RestartOthersAsync(CancellationToken cancel)
     {
-        if (await new SupervisorControl(layout, Time).TakeOverAsync(cancel) is { } otherVersion)
+        if (await new SupervisorControl(layout, Time).TakeOverAsync(cancel) is { } versionRefusal)
         {
-            throw otherVersion;
+            throw versionRefusal;
         }
 
         // etcd may need this member for a moment after the previous machine's restart.
@@ -108,15 +109,15 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
             throw new RefusalException("This machine does not serve after its restart.", OwnCommand.In(layout, "status"));
         }
 
-        if (await _processes.FindAsync(cancel) is [_, ..] left)
+        if (await _processes.FindAsync(cancel) is [_, ..] outdated)
         {
             throw new RefusalException(
-                $"These processes still run replaced code: {string.Join(", ", left.Select(process => process.Unit ?? process.Name).Distinct())}.",
+                $"These processes still run replaced code: {string.Join(", ", outdated.Select(process => process.Unit ?? process.Name).Distinct())}.",
                 $"Check that all machines serve. Then run as root on that machine: {OwnCommand.In(layout, "upgrade")}"
             );
         }
 
-        var hasOthers = KnownCluster.ElsewhereOf(layout, DeploymentFile.Read(layout).Hsms) is not [];
-        await Background.PauseAsync(hasOthers ? BalancerFollowsWithin : TimeSpan.Zero, Time, cancel);
+        var hasOtherMachines = KnownCluster.ElsewhereOf(layout, DeploymentFile.Read(layout).Hsms) is not [];
+        await Background.PauseAsync(hasOtherMachines ? BalancerFollowsWithin : TimeSpan.Zero, Time, cancel);
     }
 }

@@ -51,7 +51,7 @@ public static class ReceiverJob
         }
 
         var stored = run.Records.Read().Find(SharedValue.Kind, Setting);
-        var isStored = ReferenceEquals(WithReceiver(stored, arguments), stored);
+        var isStored = ReferenceEquals(WithReceiver(stored, arguments), stored); // Also refuses a name that is taken.
         var isRepeated = isStored && run.IsDone(JobNames.Receiver, arguments);
         await ProbeAsync(receiver, cancel); // Admins should not be asked to approve a receiver that does not work.
         if (!isRepeated)
@@ -109,7 +109,7 @@ public static class ReceiverJob
 
     private static bool IsWithdrawn(JobTurn turn) => IsWithdrawn(turn, new JobRecords(turn.Layout, turn.Cluster).Read());
 
-    // Admins can delete or change the receiver while a machine is away. Its late part must not undo that.
+    // Whether admins deleted or changed the receiver after one machine had added it. A late machine must not undo that.
     private static bool IsWithdrawn(JobTurn turn, RecordSet records)
     {
         var members = new JobRecords(turn.Layout, turn.Cluster).ProgressOf(turn.Job, records).Members;
@@ -119,6 +119,7 @@ public static class ReceiverJob
     private static bool HasReceiver(RecordSet records, JsonNode receiver) =>
         ReceiverChanges.ReceiversIn(records.Find(SharedValue.Kind, Setting)?.Json).Any(stored => JsonNode.DeepEquals(stored, receiver));
 
+    // Returns the same object if the setting already has this receiver.
     private static SharedValue WithReceiver(SharedValue? stored, JsonNode receiver)
     {
         var audit = JsonNode.Parse(stored?.Json ?? "{}")!;

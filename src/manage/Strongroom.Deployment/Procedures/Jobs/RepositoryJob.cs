@@ -39,14 +39,14 @@ public static class RepositoryJob
             );
         }
 
-        var shared = repository.Credentials is { } file ? S3CredentialsFile.Embed(repository, file) : repository;
+        var withCredentials = repository.Credentials is { } file ? S3CredentialsFile.Embed(repository, file) : repository;
 
         // Admins should not be asked to approve a repository that does not work.
-        await ProbeAsync(run.Layout, region, shared, cancel);
-        var arguments = new JsonObject { ["region"] = region, ["store"] = JsonSerializer.SerializeToNode(shared, RegionJson.Default.RegionRecord) };
-        var usesItAlready = former == shared;
+        await ProbeAsync(run.Layout, region, withCredentials, cancel);
+        var arguments = new JsonObject { ["region"] = region, ["store"] = JsonSerializer.SerializeToNode(withCredentials, RegionJson.Default.RegionRecord) };
+        var usesItAlready = former == withCredentials;
         var isJobDone = usesItAlready && run.IsDone(JobNames.Repository, arguments);
-        if (!isJobDone && usesItAlready && IsSettled(run, region, shared))
+        if (!isJobDone && usesItAlready && IsSettled(run, region, withCredentials))
         {
             run.Progress.Done($"there is nothing to do: {region} already has its backups in {PlaceOf(repository)}, with these settings");
             return;
@@ -139,15 +139,16 @@ public static class RepositoryJob
         }
     }
 
-    // Whether no machine is on its way to another repository. After a cancelled move, this machine may not have followed the cluster's setting yet.
+    // Whether no move is open, and the cluster's setting names this repository. After a cancelled move, this machine's
+    // own files may still differ from that setting.
     private static bool IsSettled(JobRun run, string region, RegionRecord repository)
     {
         var setting = run.Records.Read().Find(SharedValue.Kind, new RepositorySetting(run.Layout, region).Name);
-        var ofCluster = JsonNode.Parse(setting?.Json ?? "{}")!["store"]?.Deserialize(RegionJson.Default.RegionRecord);
-        return run.FindOpen(JobNames.Repository) is null && ofCluster == repository;
+        var clusterRepository = JsonNode.Parse(setting?.Json ?? "{}")!["store"]?.Deserialize(RegionJson.Default.RegionRecord);
+        return run.FindOpen(JobNames.Repository) is null && clusterRepository == repository;
     }
 
-    // The servers never give up on a lost repository, so waiting for them would not end.
+    // Fails if a former repository can't be listed. The servers would retry it forever, so the wait would not end.
     private static async Task RequireFormerLogsAsync(Layout layout, string region, CancellationToken cancel)
     {
         foreach (var logs in FormerLogFiles.In(layout, region))
@@ -173,7 +174,7 @@ public static class RepositoryJob
         }
     }
 
-    // For a command that begins after this machine has switched. It no longer knows the former repository.
+    // Advises without naming the former repository, which this machine no longer knows after its switch.
     private static void AdviseAfterSwitch(JobRun run, RegionRecord repository)
     {
         AdviseChecklist(run, repository);

@@ -11,6 +11,7 @@ public static class RestartJob
     public static async Task RunAsync(JobRun run, CancellationToken cancel)
     {
         DevelopmentMode.Refuse(run.Layout);
+        // Back up before a new job, and also if an open job for a patch is continued with a later release.
         var open = run.FindOpen(JobNames.Restart);
         if (open is null || IsNewVersion(await run.Records.ObserveAsync(run.Records.ListMembers(), cancel)))
         {
@@ -19,7 +20,7 @@ public static class RestartJob
 
         if (open is not null && run.Records.ProgressOf(open, run.Records.Read()).Members.Any(member => member.Part.State == PartState.Finished))
         {
-            // Machines that have done their parts may have got other updates since. So a new job follows this one.
+            // Finish the open job first. A new job follows, because machines that are done may have newer updates.
             await run.RunAsync(JobNames.Restart, new JsonObject(), cancel);
             run.Progress.Note("Each machine now looks for updates that were installed meanwhile.");
         }
@@ -31,9 +32,9 @@ public static class RestartJob
 
     internal static Version? RequireOneVersion(Layout layout, JobMember[] members)
     {
-        if (Array.FindAll(members, member => member.Version is null) is [_, ..] silent)
+        if (Array.FindAll(members, member => member.Version is null) is [_, ..] unreachable)
         {
-            throw new RefusalException($"{JobProgress.TitlesOf(silent)} has done its part, but does not answer now.", OwnCommand.In(layout, "status"));
+            throw new RefusalException($"{JobProgress.TitlesOf(unreachable)} has done its part, but does not answer now.", OwnCommand.In(layout, "status"));
         }
 
         var newest = members.Max(member => member.Version);
@@ -51,7 +52,6 @@ public static class RestartJob
     internal static ProcedureStep[] Restart(JobTurn turn) =>
         new MachineRestart(turn.Layout, turn.Commands, turn.Progress, maySeal: turn.IsPersonReady).ListSteps([turn.Hsm]);
 
-    // Whether all members serve with an older version. A job for a patch may be continued with a later release.
     internal static bool IsNewVersion(JobMember[] members) => members.All(member => member.Serves && member.Version < Version.Parse(InstalledPrograms.Version));
 
     // A repository that fails must not hold up a security update.

@@ -21,20 +21,20 @@ public static class SharesJob
     /// <param name="setFile">share-set.json, or its folder.</param>
     public static async Task RunAsync(JobRun run, string setFile, CancellationToken cancel)
     {
-        var (set, id) = RootOfTrustFiles.ReadSet(setFile);
-        var unfit = run.Records.OwnHsms.FirstOrDefault(hsm =>
-            RootOfTrustFiles.SetOf(run.Layout.Hsm(hsm.Id)) is not { } present || NeedsPassphrase(hsm.RootOfTrust, present, id)
+        var (setJson, setId) = RootOfTrustFiles.ReadSet(setFile);
+        var unsupported = run.Records.OwnHsms.FirstOrDefault(hsm =>
+            RootOfTrustFiles.SetOf(run.Layout.Hsm(hsm.Id)) is not { } present || NeedsPassphrase(hsm.RootOfTrust, present, setId)
         );
-        if (unfit is not null)
+        if (unsupported is not null)
         {
             throw new RefusalException(
-                OnlyOwnMachine(unfit.Hsm, unfit.RootOfTrust),
-                OwnCommand.In(run.Layout, "root-of-trust set", "--hsm", unfit.Hsm, "--share-set", setFile)
+                OnlyOwnMachine(unsupported.Hsm, unsupported.RootOfTrust),
+                OwnCommand.In(run.Layout, "root-of-trust set", "--hsm", unsupported.Hsm, "--share-set", setFile)
             );
         }
 
         var elsewhere = await ReadElsewhereAsync(run, cancel);
-        if (Array.Find(elsewhere, hsm => NeedsPassphrase(hsm.RootOfTrust, hsm.Probe?.ShareSet, id)) is { } other)
+        if (Array.Find(elsewhere, hsm => NeedsPassphrase(hsm.RootOfTrust, hsm.Probe?.ShareSet, setId)) is { } other)
         {
             throw new RefusalException(
                 OnlyOwnMachine(other.Hsm, other.RootOfTrust!),
@@ -42,18 +42,20 @@ public static class SharesJob
             );
         }
 
-        if (run.FindOpen(JobNames.Shares) is null && DoAllHsmsHaveSet(run, elsewhere, id))
+        if (run.FindOpen(JobNames.Shares) is null && DoAllHsmsHaveSet(run, elsewhere, setId))
         {
-            run.Progress.Warning($"Nothing was replaced, because every HSM already has set {id}. Its shares still open the cluster. To create other shares:");
+            run.Progress.Warning(
+                $"Nothing was replaced, because every HSM already has set {setId}. Its shares still open the cluster. To create other shares:"
+            );
             run.Progress.Command(OwnCommand.Of("shares create --help"));
             return;
         }
 
-        await run.RunAsync(JobNames.Shares, new JsonObject { [SetMember] = set }, cancel);
+        await run.RunAsync(JobNames.Shares, new JsonObject { [SetMember] = setJson }, cancel);
         var skipped = (await ReadElsewhereAsync(run, cancel)).Where(HasNoShares).ToList();
         skipped.ForEach(hsm => run.Progress.Line(WithoutShares(hsm.Hsm)));
         var subject = skipped is [] ? "every HSM" : "every other HSM";
-        run.Progress.Done($"{subject} of {run.Cluster.Cluster} has set {id}, and the cluster key is replaced");
+        run.Progress.Done($"{subject} of {run.Cluster.Cluster} has set {setId}, and the cluster key is replaced");
         await CloseAsync(run, cancel);
     }
 
@@ -65,15 +67,15 @@ public static class SharesJob
 
     internal static ProcedureStep[] Replace(JobTurn turn)
     {
-        var set = (string)turn.Job.ParseArguments()[SetMember]!;
+        var setJson = (string)turn.Job.ParseArguments()[SetMember]!;
         var stateFolder = turn.Layout.Hsm(turn.Hsm.Id);
-        var root = turn.Hsm.RootOfTrust;
-        if (root is (RootsOfTrust.InFile or RootsOfTrust.Passphrase) && RootOfTrustFiles.SetOf(stateFolder) is null)
+        var rootOfTrust = turn.Hsm.RootOfTrust;
+        if (rootOfTrust is (RootsOfTrust.InFile or RootsOfTrust.Passphrase) && RootOfTrustFiles.SetOf(stateFolder) is null)
         {
             return [Check("keep the root of trust", () => turn.Progress.Line(WithoutShares(turn.Hsm.Hsm)))];
         }
 
-        if (RootsOfTrust.HasPassphrase(root))
+        if (RootsOfTrust.HasPassphrase(rootOfTrust))
         {
             return [Check("check that the HSM has the new set", RequireSet)];
         }
@@ -87,14 +89,14 @@ public static class SharesJob
             ),
         ];
 
-        bool HasSet() => RootOfTrustFiles.SetOf(stateFolder) == (string?)JsonNode.Parse(set)!["id"];
+        bool HasSet() => RootOfTrustFiles.SetOf(stateFolder) == (string?)JsonNode.Parse(setJson)!["id"];
 
         // RunAsync checks this too, but it can't check an HSM whose machine is down.
         void RequireSet()
         {
             if (!HasSet())
             {
-                throw new RefusalException(OnlyOwnMachine(turn.Hsm.Hsm, root), $"Run there: {SetElsewhere(turn.Layout, turn.Hsm.Hsm)}");
+                throw new RefusalException(OnlyOwnMachine(turn.Hsm.Hsm, rootOfTrust), $"Run there: {SetElsewhere(turn.Layout, turn.Hsm.Hsm)}");
             }
         }
 
@@ -119,7 +121,7 @@ public static class SharesJob
                 throw new RefusalException($"{cause}The holders of both sets must enter their shares.", Problem.NeedsPerson);
             }
 
-            string[] arguments = ["set-root-of-trust", "--state", stateFolder, "--shares", "--share-set", RootOfTrustFiles.WriteNextSet(turn.Layout, set)];
+            string[] arguments = ["set-root-of-trust", "--state", stateFolder, "--shares", "--share-set", RootOfTrustFiles.WriteNextSet(turn.Layout, setJson)];
             if (!await turn.Commands.RunAsync(arguments, takesPassphrase: true, cancel))
             {
                 throw new RefusalException($"{turn.Hsm.Hsm} has not accepted the shares.", Problem.NeedsPerson);

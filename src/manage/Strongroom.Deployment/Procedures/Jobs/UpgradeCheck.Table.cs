@@ -97,9 +97,8 @@ public static class UpgradeCheck
             throw new RefusalException($"The upgrade would wait, because {facts.MissingVoters} does not vote in etcd.", OwnCommand.In(layout, "status"));
         }
 
-        progress.Done(
-            $"{cluster.Cluster} can be upgraded from {facts.Oldest} to {target}{(steps is [] ? ", without further steps on this machine" : " after the steps above")}"
-        );
+        var condition = steps is [] ? ", without further steps on this machine" : " after the steps above";
+        progress.Done($"{cluster.Cluster} can be upgraded from {facts.Oldest} to {target}{condition}");
     }
 
     internal static string[] FindSteps(UpgradeFacts facts) =>

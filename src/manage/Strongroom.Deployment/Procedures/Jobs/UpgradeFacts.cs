@@ -108,6 +108,7 @@ internal sealed record UpgradeFacts(Version Oldest)
         };
     }
 
+    // Whether this setting of a drop-in makes the service fail if systemd can't decrypt the passphrase.
     private static bool IsFragile(string name, string value) =>
         name switch
         {

@@ -33,6 +33,6 @@ public static class OwnCommand
     public static string Elsewhere(string here, string command, params IEnumerable<string> options) =>
         string.Join(' ', ["strongroom", command, "--dir", ThereOrSame(here), .. options.Select(ShellWord.Quote)]);
 
-    // Returns "${STRONGROOM_DIR:-here}", or only the quoted path if it has a character that is special in there.
+    // Returns "${STRONGROOM_DIR:-here}". If the path has a character that would break this, returns the quoted path.
     private static string ThereOrSame(string here) => here.AsSpan().ContainsAny("\"$`\\}") ? ShellWord.Quote(here) : $"\"${{{DirectoryVariable}:-{here}}}\"";
 }

@@ -31,23 +31,23 @@ public static class ProgressReporting
     )
     {
         var began = time.GetTimestamp();
-        string? text = null;
+        string? successText = null;
         progress.Report(new(ProgressKind.StepBegan, doing));
         try
         {
             var result = await work();
-            text = done(result);
+            successText = done(result);
             return result;
         }
         finally
         {
-            if (text is null)
+            if (successText is null)
             {
                 progress.Report(new(ProgressKind.StepEnded, ""));
             }
             else
             {
-                progress.Step(text, time.GetElapsedTime(began));
+                progress.Step(successText, time.GetElapsedTime(began));
             }
         }
     }

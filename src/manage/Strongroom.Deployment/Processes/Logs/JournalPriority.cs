@@ -10,7 +10,7 @@ public static class JournalPriority
     /// <summary>Returns the prefix for a line such as "TIME warn: text". Other lines get priority 6, info.</summary>
     public static string PrefixOf(string line)
     {
-        var rest = line[(line.IndexOf(' ') + 1)..];
-        return Array.Find(Levels, row => rest.StartsWith(row.Level, StringComparison.Ordinal)).Prefix ?? "<6>";
+        var afterTime = line[(line.IndexOf(' ') + 1)..];
+        return Array.Find(Levels, row => afterTime.StartsWith(row.Level, StringComparison.Ordinal)).Prefix ?? "<6>";
     }
 }

@@ -25,15 +25,15 @@ public sealed class PrintedLogs(Stream output, bool isJournal = false)
         }
         finally
         {
-            await Task.WhenAll(ended.CancelAsync(), copying)
-                .WaitAsync(RestWithin, CancellationToken.None)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var lastLines = Task.WhenAll(ended.CancelAsync(), copying).WaitAsync(RestWithin, CancellationToken.None);
+            await lastLines.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     public void Print(string name, string line)
     {
-        // etcd's lines are JSON. It warns of each check of its ports, and reports errors in a normal start. Findings name its real faults.
+        // Keep etcd's lines, which are JSON, out of the journal. etcd warns of each check of its ports, and reports
+        // errors in a normal start. Its real faults are reported as findings.
         if (isJournal && line.StartsWith('{'))
         {
             return;

@@ -32,24 +32,20 @@ public static class ServiceFolders
             return null;
         }
 
-        // The check of the backups names other causes, such as a missing mount.
+        // Report only what the sandbox causes. The check of the backups reports other causes, such as a missing mount.
         if (record.Bucket is null && !ServiceUnit.CanWrite(layout, record.Store) && ServiceUnit.IsProtected(record.Store))
         {
-            return new Finding(
-                FindingKind.BackupsNotStored,
-                service,
-                $"the service {service} can't write to {record.Store}, because its sandbox protects that folder",
-                "Mount the repository at another path, such as /mnt/backups, and name it with `strongroom backup repository move`."
-            );
+            var cause = $"the service {service} can't write to {record.Store}, because its sandbox protects that folder";
+            const string Remedy = "Mount the repository at another path, such as /mnt/backups, and name it with `strongroom backup repository move`.";
+            return new Finding(FindingKind.BackupsNotStored, service, cause, Remedy);
         }
 
-        return record.Credentials is { } file && !ServiceUnit.CanRead(layout, file)
-            ? new Finding(
-                FindingKind.BackupsNotStored,
-                service,
-                $"the service {service} can't read {file}",
-                "Move the file to /etc/strongroom, and let the service's user read it."
-            )
-            : null;
+        if (record.Credentials is { } file && !ServiceUnit.CanRead(layout, file))
+        {
+            const string Remedy = "Move the file to /etc/strongroom, and let the service's user read it.";
+            return new Finding(FindingKind.BackupsNotStored, service, $"the service {service} can't read {file}", Remedy);
+        }
+
+        return null;
     }
 }

@@ -1,9 +1,6 @@
 namespace Strongroom.Deployment.Processes.Supervision;
 
-/// <summary>
-/// How long to wait before a program that has ended is started again. There is no wait the first time. After that, the wait doubles each time, from 0.5 s up to
-/// 30 s.
-/// </summary>
+/// <summary>The pause before an ended program starts again: none at first, then doubling from 0.5 s to 30 s.</summary>
 public sealed class BackOff
 {
     public static readonly TimeSpan First = TimeSpan.FromMilliseconds(500);
@@ -18,8 +15,13 @@ public sealed class BackOff
     /// <summary>Returns the wait after the end of a program that has run for <paramref name="lifetime"/>.</summary>
     public TimeSpan After(TimeSpan lifetime)
     {
-        var pause = lifetime >= Healthy ? null : _next;
-        _next = pause?.Next ?? new RetryPause(First, MaxPause);
-        return pause?.Length ?? TimeSpan.Zero;
+        if (lifetime >= Healthy || _next is not { } pause)
+        {
+            _next = new RetryPause(First, MaxPause);
+            return TimeSpan.Zero;
+        }
+
+        _next = pause.Next;
+        return pause.Length;
     }
 }

@@ -8,7 +8,8 @@ internal sealed class KillDeadline(bool isSilent, Func<bool> waitsForDisk, TimeP
     private readonly PollTimer _sinceSignal = new(TimeSpan.FromSeconds(25), time);
     private PollTimer _sinceDiskWait = new(SupervisedProcess.StopWithin, time);
 
-    /// <summary>Call this several times a second. A silent HSM probably hangs, so it gets less time, unless it may be writing its last records.</summary>
+    /// <summary>Whether to kill the HSM now. Call this several times a second. An HSM that had stopped answering gets
+    /// less time, but that time starts again while it waits for its disk, as it may be writing its last records.</summary>
     public bool IsOver()
     {
         if (isSilent && waitsForDisk())

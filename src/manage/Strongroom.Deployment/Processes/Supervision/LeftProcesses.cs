@@ -14,14 +14,16 @@ internal sealed class LeftProcesses(Layout layout, TimeProvider time)
         ChildProgram[] servers = [ServersProgram.Program(layout), ConsoleProgram.Program(layout)];
 
         // The servers end first, because they need an HSM to sign the end of the trail.
-        var stopped = await StopAsync(servers.Where(program => isSelected(program.Name)));
-        stopped |= await StopAsync(hsms.Select(FindHsmProgram).OfType<ChildProgram>().Where(program => isSelected(program.Name)));
+        var anyRan = await StopSelectedAsync(servers);
+        anyRan |= await StopSelectedAsync(hsms.Select(FindHsmProgram).OfType<ChildProgram>());
 
         // HSMs and servers write until they end, so their etcd must end after them.
-        return await StopAsync(OwnEtcd.ProgramsIn(layout).Concat(MemberProgram.In(layout)).Where(program => isSelected(program.Name))) || stopped;
-    }
+        anyRan |= await StopSelectedAsync(OwnEtcd.ProgramsIn(layout).Concat(MemberProgram.In(layout)));
+        return anyRan;
 
-    private async Task<bool> StopAsync(IEnumerable<ChildProgram> programs) => (await Task.WhenAll(programs.Select(StopAsync))).Any(stopped => stopped);
+        async Task<bool> StopSelectedAsync(IEnumerable<ChildProgram> programs) =>
+            (await Task.WhenAll(programs.Where(program => isSelected(program.Name)).Select(StopAsync))).Contains(true);
+    }
 
     /// <summary>Ends the program's process, whoever has started it. False if none ran.</summary>
     public async Task<bool> StopAsync(ChildProgram program)

@@ -12,10 +12,7 @@ public static class OwnService
     public static string StartCommand(string directory) =>
         ServiceUnit.Enabled(new Layout(directory)) is { } service ? $"systemctl start {service}" : OwnCommand.Of("up", "--dir", directory);
 
-    /// <summary>
-    /// Checks that the service runs, if there is one. Call this before HSMs are started: HSMs that a command starts would run outside
-    /// the service, without its limits and its sandbox.
-    /// </summary>
+    /// <summary>Call this before HSMs start, or they would run without the service's limits and sandbox.</summary>
     /// <exception cref="RefusalException">The deployment has a service that is not running.</exception>
     public static async Task RequireAsync(Layout layout, TimeProvider time, CancellationToken cancel)
     {

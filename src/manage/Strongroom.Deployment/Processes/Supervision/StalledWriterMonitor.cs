@@ -32,7 +32,7 @@ internal sealed class StalledWriterMonitor(Layout layout, TimeProvider time, ILo
         }
     }
 
-    private void EndIfStalled(ClusterId cluster, Func<IReadOnlyCollection<int>> children)
+    private void EndIfStalled(ClusterId cluster, Func<IReadOnlyCollection<int>> listChildPids)
     {
         var holder = TurnHolder.Read(layout.Store(cluster) + "-lock");
         var now = time.GetTimestamp();
@@ -43,7 +43,7 @@ internal sealed class StalledWriterMonitor(Layout layout, TimeProvider time, ILo
         }
 
         var isHeldTooLong = holder.Pid != 0 && time.GetElapsedTime(previous.Since, now) >= MaxStall;
-        if (isHeldTooLong && holder.StandsStill && children().Contains((int)holder.Pid))
+        if (isHeldTooLong && holder.StandsStill && listChildPids().Contains((int)holder.Pid))
         {
             log.StillWriterEnded((int)holder.Pid, cluster.Value);
             using var process = ProcessHandle.Open((int)holder.Pid);

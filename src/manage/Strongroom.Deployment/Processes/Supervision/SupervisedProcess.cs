@@ -57,7 +57,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
             var staysEnded = program.StaysEndedAfterSuccess && _hasSucceeded;
             var wait = staysEnded ? Timeout.InfiniteTimeSpan : _backOff.After(time.GetElapsedTime(began));
             _report = _report with { State = ChildState.Waiting, Pid = 0, Cause = cause };
-            if (wait == Timeout.InfiniteTimeSpan)
+            if (staysEnded)
             {
                 log.EndedForGood(program.Name, cause);
             }
@@ -106,7 +106,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         await process.WaitAsync(time, CancellationToken.None);
     }
 
-    // Returns how the program ended.
+    // Takes over the running program, or starts it. Waits until it ends, and returns a text that says how it ended.
     private async Task<string> RunOnceAsync(CancellationToken stop)
     {
         using var running = program.Find();
@@ -116,7 +116,8 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         }
 
         // A command or an earlier release may have started the program as the wrong user.
-        if (program.IsReplaceable || (program.StandIn is not null && !ChildProgram.IsStandIn(running)))
+        var lacksStandIn = !program.IsReplaceable && program.StandIn is not null && !ChildProgram.IsStandIn(running);
+        if (program.IsReplaceable || lacksStandIn)
         {
             await EndAsync(program, running, time, log);
             ReapIfInherited(running);
@@ -134,6 +135,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         return Describe("ended");
     }
 
+    // Returns a text that says how the program ended, or why it did not start.
     private async Task<string> StartAsync(CancellationToken stop)
     {
         if (program.FindObstacle() is { } obstacle)

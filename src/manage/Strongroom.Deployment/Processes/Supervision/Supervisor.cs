@@ -172,16 +172,9 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         }
 
         var haveUnitsChanged = verb == SupervisorVerb.Reload && HaveUnitsChanged();
-        return
-        [
-            .. from child in Children()
-            let report = child.Process.Report
-            select report with
-            {
-                PassphraseFault = FindPassphraseFault(report.Name),
-                HaveUnitsChanged = haveUnitsChanged,
-            },
-        ];
+        return [.. Children().Select(child => Complete(child.Process.Report))];
+
+        ChildReport Complete(ChildReport report) => report with { PassphraseFault = FindPassphraseFault(report.Name), HaveUnitsChanged = haveUnitsChanged };
     }
 
     // Starts the programs that strongroom.json requires and that do not run yet. Stops those that it no longer requires.
@@ -207,7 +200,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         }
     }
 
-    // Called under _lock. Everything that can fail is done first, so that an invalid file changes nothing.
+    // Call this under _lock. Everything that can fail is done first, so that an invalid file changes nothing.
     private void Follow(DeploymentRecord record, StopTokens stops)
     {
         if (!IsEmbedded)
@@ -215,19 +208,20 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
             DevelopmentMode.Refuse(layout);
         }
 
-        ClusterId[] shared = [.. record.Hsms.GroupBy(hsm => hsm.Cluster).Where(cluster => cluster.Count() > 1).Select(cluster => ClusterId.Parse(cluster.Key))];
+        var withSeveralHsms = record.Hsms.GroupBy(hsm => hsm.Cluster).Where(cluster => cluster.Count() > 1);
+        ClusterId[] sharedClusters = [.. withSeveralHsms.Select(cluster => ClusterId.Parse(cluster.Key))];
         ChildProgram[] etcdPrograms = [.. OwnEtcd.Of(layout, record).SelectMany(own => own.Programs()), .. MemberProgram.Wanted(layout, record)];
         var pausedClusters = record.Clusters.Where(cluster => cluster.Member?.Transfer is not null).Select(cluster => cluster.Cluster).ToArray();
-        var runsServers = !IsEmbedded && pausedClusters is [];
+        ChildProgram[] servers = !IsEmbedded && pausedClusters is [] ? [ServersProgram.Program(layout)] : [];
         ChildProgram[] programs =
         [
             .. etcdPrograms,
             .. record.Hsms.Where(hsm => !pausedClusters.Contains(hsm.Cluster)).Select(hsm => HsmLauncher.Program(layout, hsm.Id, endsWithParent: IsEmbedded)),
-            .. runsServers ? [ServersProgram.Program(layout)] : Array.Empty<ChildProgram>(),
+            .. servers,
             .. ConsoleProgram.IfWanted(layout),
         ];
         var wantedNames = programs.Select(program => program.Name).ToHashSet();
-        _sharedClusters = shared;
+        _sharedClusters = sharedClusters;
         foreach (var program in programs.Where(program => !_children.ContainsKey(program.Name)))
         {
             var isEtcd = etcdPrograms.Contains(program);

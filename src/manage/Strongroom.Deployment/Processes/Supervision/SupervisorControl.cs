@@ -103,7 +103,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         supervisor.End();
         await supervisor.WaitAsync(_time, cancel);
 
-        // Wait until systemd has restarted its service. A supervisor that a command starts would take its place.
+        // Wait until systemd has restarted its service. Otherwise the caller might start a supervisor outside it.
         for (var poll = new PollTimer(StartWithin, _time); awaitsSystemd && !poll.IsOver; await poll.PauseAsync(cancel))
         {
             awaitsSystemd = await AskForReportAsync(cancel) is null;
@@ -127,12 +127,10 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         }
 
         var version = report.SenderVersion ?? InstalledPrograms.UnreportedVersion;
-        var remedy = await FindManualStepAsync(supervisor.Id, cancel);
-        if (remedy is not null)
+        if (await FindManualStepAsync(supervisor.Id, cancel) is { } remedy)
         {
-            return version == InstalledPrograms.Version
-                ? null
-                : new($"Version {version} in {folder} still runs {layout.Root}, not {InstalledPrograms.Version}.", remedy);
+            var message = $"Version {version} in {folder} still runs {layout.Root}, not {InstalledPrograms.Version}.";
+            return version == InstalledPrograms.Version ? null : new RefusalException(message, remedy);
         }
 
         supervisor.End();
@@ -163,7 +161,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     public Task<bool> AnswersAsync(TimeSpan within, CancellationToken cancel) =>
         new PollTimer(within, _time).WaitUntilAsync(async () => await AskForReportAsync(cancel) is not null, cancel);
 
-    /// <summary>Makes the supervisor apply strongroom.json. For its children, which must not start another.</summary>
+    /// <summary>Makes the supervisor apply strongroom.json. It starts no supervisor, so children can use it.</summary>
     /// <exception cref="RefusalException">No supervisor answers.</exception>
     public async Task ReloadAsync(CancellationToken cancel) =>
         _ = await AskToReloadAsync(cancel) ?? throw new RefusalException($"The supervisor of {layout.Root} does not answer.");
@@ -171,25 +169,22 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     /// <summary>Stops the supervisor and everything that it runs, and processes that a killed supervisor has left. Returns false if nothing ran.</summary>
     public async Task<bool> StopAsync(CancellationToken cancel)
     {
-        var wasRunning = false;
-        using (var supervisor = await FindAsync(cancel))
+        using var supervisor = await FindAsync(cancel);
+        if (supervisor is not null)
         {
-            if (supervisor is not null)
+            supervisor.AskToEnd();
+            using var timeout = new CancellationTokenSource(StopWithin, _time);
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
+            if (!await supervisor.WaitAsync(_time, deadline.Token))
             {
-                wasRunning = true;
-                supervisor.AskToEnd();
-                using var timeout = new CancellationTokenSource(StopWithin, _time);
-                using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
-                if (!await supervisor.WaitAsync(_time, deadline.Token))
-                {
-                    cancel.ThrowIfCancellationRequested();
-                    supervisor.End();
-                    await supervisor.WaitAsync(_time, cancel);
-                }
+                cancel.ThrowIfCancellationRequested();
+                supervisor.End();
+                await supervisor.WaitAsync(_time, cancel);
             }
         }
 
-        return await new LeftProcesses(layout, _time).StopAsync(_ => true) || wasRunning;
+        var hadLeftProcesses = await new LeftProcesses(layout, _time).StopAsync(_ => true);
+        return hadLeftProcesses || supervisor is not null;
     }
 
     /// <summary>Ends one HSM, and waits until the supervisor has started it with the installed program.</summary>
@@ -199,9 +194,9 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     /// <param name="isSilent">Whether the HSM has stopped answering. It is then killed sooner: see <see cref="KillDeadline"/>.</param>
     public async Task RestartAsync(string hsm, bool isSilent, CancellationToken cancel)
     {
-        var before = Find(await StartAsync(cancel));
+        var before = FindHsm(await StartAsync(cancel));
         using var process = ProcessHandle.Open(before.Pid);
-        if (process is null || Find(await ReportAsync()) != before)
+        if (process is null || FindHsm(await ReadChildrenAsync()) != before)
         {
             return; // the supervisor is about to start it, or has just done so
         }
@@ -210,7 +205,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         process.Resume();
         var deadline = new KillDeadline(isSilent, () => ProcFiles.WaitsForDisk(before.Pid), _time);
         var poll = new PollTimer(TimeSpan.MaxValue, _time);
-        while (Find(await ReportAsync()).Starts == before.Starts)
+        while (FindHsm(await ReadChildrenAsync()).Starts == before.Starts)
         {
             if (deadline.IsOver())
             {
@@ -220,10 +215,10 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             await poll.PauseAsync(cancel);
         }
 
-        ChildReport Find(ChildReport[] children) =>
+        ChildReport FindHsm(ChildReport[] children) =>
             Array.Find(children, child => child.Name == hsm) ?? throw new RefusalException($"The supervisor of {layout.Root} does not run {hsm}.");
 
-        async Task<ChildReport[]> ReportAsync() => await AskForReportAsync(cancel) ?? await StartAsync(cancel);
+        async Task<ChildReport[]> ReadChildrenAsync() => await AskForReportAsync(cancel) ?? await StartAsync(cancel);
     }
 
     /// <summary>Waits until HSMs or members of etcd that strongroom.json no longer lists have stopped.</summary>
@@ -274,19 +269,19 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         }
     }
 
-    // A new supervisor replaces the servers. The command must not end until each one that ran before runs again.
+    // Replaces the supervisor, which restarts the servers. Then waits until each server that ran before runs again.
     private async Task ReplaceServersAsync(Func<Task> replaceSupervisor, CancellationToken cancel)
     {
         var before = await AskServersAsync(cancel) ?? [];
-        var awaited = before.Where(part => part.State == ChildState.Running).Select(part => part.Name).ToHashSet();
+        var runningBefore = before.Where(part => part.State == ChildState.Running).Select(part => part.Name).ToHashSet();
         await replaceSupervisor();
-        if (awaited.Count == 0)
+        if (runningBefore.Count == 0)
         {
             return;
         }
 
         var poll = new PollTimer(StartWithin, _time);
-        var cause = await poll.ReadUntilAsync(() => FindOutageAsync(awaited, cancel), found => found is null, cancel);
+        var cause = await poll.ReadUntilAsync(() => FindOutageAsync(runningBefore, cancel), outage => outage is null, cancel);
         if (cause is not null)
         {
             var status = Procedures.Reporting.OwnCommand.In(layout, "status");
@@ -355,12 +350,11 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         return await LeavesItsHsmsAsync(cancel) ? null : $"Stop it first: {Procedures.Reporting.OwnCommand.In(layout, "stop")}";
     }
 
-    // Whether the HSMs continue when the supervisor is ended. In earlier releases, the supervisor has no separate process for its servers, and its HSMs would
-    // end with it.
+    // Whether the HSMs continue when the supervisor ends. They don't in the early releases without a servers' process.
     private async Task<bool> LeavesItsHsmsAsync(CancellationToken cancel) =>
         await AskForReportAsync(cancel) is { } children && children.Any(child => child.Name == ServersProgram.Name);
 
-    // The servers must read changed files again too. If they do not answer because they are just starting, they have not read any files yet.
+    // Asks the supervisor and then the servers to reload. Servers that don't answer are starting, and read the files then.
     private async Task<ChildReport[]?> AskToReloadAsync(CancellationToken cancel)
     {
         var report = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel);

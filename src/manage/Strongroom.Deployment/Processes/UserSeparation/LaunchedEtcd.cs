@@ -15,7 +15,7 @@ public static class LaunchedEtcd
     /// <returns>Whether etcd has ended with the exit code 0, as it does when its member was removed.</returns>
     public static async Task<bool> RunAsync(Layout layout, string[] arguments, Stream output, ILogger log, CancellationToken stop)
     {
-        // A member that keeps ending counts as damaged, and is replaced. So the stand-in does not end when it can't start etcd.
+        // Retry a failed start instead of ending, because a member that keeps ending counts as damaged and is replaced.
         var failures = new RepeatFilter(log.LaunchFailed);
         while (!stop.IsCancellationRequested)
         {
@@ -89,29 +89,33 @@ public static class LaunchedEtcd
             return [new(FindingKind.HostAdvice, "etcd", $"{unit.Title} does not run", $"As root, run:\n{unit.StartCommand(layout)}")];
         }
 
-        // The stand-in also runs while it can't start etcd. The findings for machines report that, so this does not.
+        // Report nothing if the stand-in runs but can't start etcd. The findings for machines report that.
         return isMemberRunning ? [Finding.Passed("etcd runs as another user than the HSMs")] : [];
     }
 
     private static async Task<bool> LaunchAsync(Layout layout, string[] arguments, Stream output, ILogger log, CancellationToken stop)
     {
-        var user = EtcdUser.Find(layout)
-            ?? throw new RefusalException($"{EtcdFolders.FindObstacle(layout) ?? $"Set {EtcdUser.Variable}"}, and restart the service.");
+        if (EtcdUser.Find(layout) is not { } user)
+        {
+            var remedy = EtcdFolders.FindObstacle(layout) ?? $"Set {EtcdUser.Variable}";
+            throw new RefusalException($"{remedy}, and restart the service.");
+        }
+
         var folders = new EtcdFolders(layout, user);
         folders.ShareSockets();
         var running = LaunchedProgram.RunAsync(layout, LauncherUnit.OfEtcd(layout), LauncherUnit.EtcdPart, Prepare, output, stop);
-        await KeepSharedAsync(AdmitToCertificates, Interval, running, log);
+        await KeepSharedAsync(ShareCertificates, Interval, running, log);
         return await running;
 
         // The unit gives all files back to the owner when it starts, so they are shared after that.
         KeyValuePair<string, string>[] Prepare()
         {
             folders.ShareData(DataIn(arguments));
-            AdmitToCertificates();
+            ShareCertificates();
             return [LaunchedProgram.WithArguments(arguments)];
         }
 
-        void AdmitToCertificates()
+        void ShareCertificates()
         {
             foreach (var file in ValuesOf("-file", arguments).Distinct())
             {
@@ -124,6 +128,7 @@ public static class LaunchedEtcd
     private static IEnumerable<string> ValuesOf(string optionEnding, string[] arguments)
     {
         string[] words = [.. arguments.SelectMany(argument => argument.StartsWith('-') ? argument.Split('=', 2) : [argument])];
-        return words.Skip(1).Where((_, previous) => words[previous].StartsWith('-') && words[previous].EndsWith(optionEnding, StringComparison.Ordinal));
+        bool IsWanted(string word) => word.StartsWith('-') && word.EndsWith(optionEnding, StringComparison.Ordinal);
+        return words.Where((_, index) => index > 0 && IsWanted(words[index - 1]));
     }
 }

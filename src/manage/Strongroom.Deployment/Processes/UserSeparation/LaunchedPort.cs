@@ -27,7 +27,7 @@ public sealed class LaunchedPort(Layout layout, KeyValuePair<string, string> fip
         var folders = new EtcdFolders(layout, user);
         var log = loggers.CreateLogger("machines");
         folders.ShareSockets();
-        Admit();
+        ShareCertificate();
         using var ended = new CancellationTokenSource();
         var answering = ControlPlaneSocket.ServeAsync(layout.MachinesSocket, answers, user, failed => log.MachineStep(failed.Message), ended.Token);
         if (answering.IsFaulted)
@@ -38,7 +38,7 @@ public sealed class LaunchedPort(Layout layout, KeyValuePair<string, string> fip
         KeyValuePair<string, string>[] Variables() => [fips, LaunchedProgram.WithArguments(arguments)];
         var unit = LauncherUnit.OfEtcd(layout);
         var running = LaunchedProgram.RunAsync(layout, unit, LauncherUnit.PortPart, Variables, output, stop);
-        await LaunchedEtcd.KeepSharedAsync(Admit, Interval, running, log);
+        await LaunchedEtcd.KeepSharedAsync(ShareCertificate, Interval, running, log);
         await ended.CancelAsync();
         await Task.WhenAll(running, answering);
         if (!stop.IsCancellationRequested)
@@ -46,7 +46,7 @@ public sealed class LaunchedPort(Layout layout, KeyValuePair<string, string> fip
             throw new RefusalException("Its process has ended. The lines above say why.");
         }
 
-        void Admit()
+        void ShareCertificate()
         {
             folders.Admit(files.Certificate);
             folders.Admit(files.Key);

@@ -26,8 +26,13 @@ public static class LaunchedProgram
         {
             var answer = await UnixSocketClient.AskAsync(unit.SocketPath, Encoding.UTF8.GetBytes($"{Launcher.OutdatedQuestion}\n\n"), deadline.Token);
 
-            // The launcher of release 0.10.0 answers nothing, which shows that it is outdated itself.
-            return answer is [] ? [new("launcher", ["strongroom"])] : JsonSerializer.Deserialize(answer, ChildJson.Default.OutdatedProcessArray) ?? [];
+            if (answer is [])
+            {
+                // The launcher of release 0.10.0 answers nothing, which shows that it is outdated itself.
+                return [new OutdatedProcess("launcher", ["strongroom"])];
+            }
+
+            return JsonSerializer.Deserialize(answer, ChildJson.Default.OutdatedProcessArray) ?? [];
         }
         catch (Exception failed)
             when (failed is SocketException or IOException or JsonException or OperationCanceledException && !cancel.IsCancellationRequested)
@@ -68,7 +73,7 @@ public static class LaunchedProgram
         }
     }
 
-    // Returns whether the output ends with Launcher.Success. Write errors are ignored: a full disk must not stop it.
+    // Returns whether the output ends with Launcher.Success. Ignores write errors: a full disk must not stop a program.
     private static async Task<bool> CopyAsync(NetworkStream program, Stream output)
     {
         var piece = new byte[4096];

@@ -32,7 +32,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     // The names of the running programs, by their process ids.
     private readonly ConcurrentDictionary<int, string> _running = new() { [Environment.ProcessId] = "launcher" };
 
-    // A program starts only after the one before it has ended, also if that one's caller was killed. Each task ends with the newest program of its name.
+    // For each name, a task that ends with the newest program. The next program waits for it, even if its caller died.
     private readonly Dictionary<string, Task> _newest = [];
 
     private Action _end = () => { };
@@ -63,6 +63,7 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         }
     }
 
+    // Serves the socket until it is deleted. Does nothing if the owner has not shared the folder yet.
     private async Task ServeAsync(CancellationToken stop)
     {
         if (!SharedFolder.IsShared(unit.Folder))
@@ -138,7 +139,8 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         }
     }
 
-    // etcd creates its files with the mode 0600, which turns the inherited ACL off. DIR's owner must be able to copy and delete them.
+    // Runs etcd, and keeps sharing its files with DIR's owner, who must be able to copy and delete them. etcd creates
+    // them with the mode 0600, which turns the inherited ACL off.
     private async Task RunEtcdAsync(string[] arguments, NetworkStream caller, Task callerLeft)
     {
         var data = LaunchedEtcd.DataIn(arguments);

@@ -34,7 +34,7 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
     {
         var supervisor = new SupervisorControl(layout, time);
         var outdated = await FindAsync(cancel);
-        if (alsoCurrentServers || outdated.Any(process => !IsOfEtcd(process) || process.Name == LauncherUnit.PortPart))
+        if (alsoCurrentServers || outdated.Any(RestartsWithSupervisor))
         {
             // The servers' launcher ends with the servers if it is outdated.
             await supervisor.RenewAsync(cancel);
@@ -50,13 +50,16 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
         var poll = new PollTimer(SupervisedProcess.StopWithin, time);
         await poll.WaitUntilAsync(async () => !await IsSupervisorSearchingAsync(cancel), cancel);
         await RestartChildrenAsync(supervisor, cancel);
+
+        bool RestartsWithSupervisor(OutdatedProcess process) => !IsOfEtcd(process) || process.Name == LauncherUnit.PortPart;
     }
 
     /// <summary>Whether this machine's member of etcd must restart, but can't now.</summary>
     public async Task<bool> IsOutdatedMemberNeededAsync(CancellationToken cancel) =>
         (await FindAsync(cancel)).Any(IsOfEtcd) && await IsMemberNeededAsync(cancel);
 
-    /// <summary>Whether etcd would stop without our member. False below three machines: waiting can't help.</summary>
+    /// <summary>Whether etcd would stop without this machine's member. Always false with fewer than three machines,
+    /// because waiting could not help there.</summary>
     public async Task<bool> IsMemberNeededAsync(CancellationToken cancel)
     {
         if (MachineList.Find(layout) is not { Own: { } own } list)
@@ -88,9 +91,9 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
 
         // etcd's launcher ends with etcd if it is outdated.
         var isEtcdOutdated = MachineList.Find(layout) is not null && (await FindInUnitsAsync(cancel)).Any(IsOfEtcd);
-        string[] launched = isEtcdOutdated ? [MemberProgram.Name] : [];
+        string[] memberInUnit = isEtcdOutdated ? [MemberProgram.Name] : [];
         var outdatedChildren = (await FindChildrenAsync(cancel)).Select(child => child.Name);
-        foreach (var name in outdatedChildren.Union(launched))
+        foreach (var name in outdatedChildren.Union(memberInUnit))
         {
             var isMember = name == MemberProgram.Name;
             if (!isMember || !await IsMemberNeededAsync(cancel))
@@ -101,7 +104,7 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
         }
     }
 
-    // Quickstart's etcd has three members on this machine. Each must vote again before the next one restarts.
+    // Waits until a restarted member of quickstart's etcd votes again. All three members run on this machine.
     internal async Task AwaitOwnEtcdAsync(string name, CancellationToken cancel)
     {
         foreach (var etcd in OwnEtcd.Of(layout, DeploymentFile.Read(layout), time))

@@ -25,12 +25,12 @@ public static class ServersUser
     {
         var isProduction = DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.RootOfTrust != RootsOfTrust.InFile);
         var hasServers = ServersFolders.HasServers(layout);
-        if (!isProduction || !hasServers || UnixUser.Listening(layout.ServersSocket) is not { } user)
+        if (!isProduction || !hasServers || UnixUser.Listening(layout.ServersSocket) is not { } serversUser)
         {
             return [];
         }
 
-        if (user != UnixUser.Own)
+        if (serversUser != UnixUser.Own)
         {
             return [Finding.Passed("the servers run as another user than the HSMs")];
         }

@@ -40,6 +40,7 @@ public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAn
         return new(id, [.. hsms.Select(hsm => hsm.ToString())], new ClusterFolder(layout, cluster.Id).ReadTrustAnchor(), key);
     }
 
+    /// <summary>Returns the certificate, its issuers and its private key in PEM. Null if there is none.</summary>
     internal static string? ReadClientCertificate(Layout layout, string cluster)
     {
         if (ClientConfiguration.CertificateFor(layout, cluster) is not { TargetCertificate: var certificate } context)
@@ -74,7 +75,7 @@ public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAn
         }
         catch (RefusalException)
         {
-            return last; // The client asks again for its next connection.
+            return last; // Keep the last certificate. The client asks again for its next connection.
         }
     }
 }

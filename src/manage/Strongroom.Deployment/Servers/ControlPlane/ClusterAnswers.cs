@@ -30,6 +30,7 @@ public sealed class ClusterAnswers(Layout layout, TimeProvider time, KmsGate? ga
         answers.Add(ControlRequests.ReadLoad, (_, cancel) => ReadLoadAsync(cancel));
     }
 
+    // Returns null for an unknown cluster. One that is only listed, but not deployed here, counts as inactive.
     private async Task<ClusterZones?> DescribeAsync(string id, CancellationToken cancel)
     {
         if (DeploymentFile.Read(layout).Clusters.FirstOrDefault(entry => entry.Cluster == id) is not { } cluster)
@@ -44,10 +45,13 @@ public sealed class ClusterAnswers(Layout layout, TimeProvider time, KmsGate? ga
     {
         var kms = new KmsFiles(layout).Require();
         var cluster = _clusters.Find(kms.Cluster);
-        var lent = new LentFiles(layout);
-        _machine = _machine?.Cluster == cluster.Cluster ? _machine : new KmsMachine(layout, cluster);
+        if (_machine?.Cluster != cluster.Cluster)
+        {
+            _machine = new KmsMachine(layout, cluster);
+        }
+
         var (store, members) = kms.IsShared ? new ClusterStore(layout, cluster).FollowedKmsLocation : default;
-        var membersFile = members is null ? null : lent.Lend(members);
+        var membersFile = members is null ? null : new LentFiles(layout).Lend(members);
         var isForTests = KmsSeeding.IsForTests(layout, kms);
         var onlyZone = _clusters.Hsms(cluster).Select(hsm => hsm.Zone).Distinct().ToArray() is [var zone] ? zone : null;
         var gateSocket = store is null ? null : gate?.Open(cluster, store);

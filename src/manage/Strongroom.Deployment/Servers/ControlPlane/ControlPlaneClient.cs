@@ -34,9 +34,9 @@ public sealed class ControlPlaneClient(Layout layout, ControlAnswers? answers = 
         {
             return JsonSerializer.Deserialize(json, request.Output)!;
         }
-        catch (JsonException cut)
+        catch (JsonException truncated)
         {
-            throw ControlPlaneSocket.Silent(cut);
+            throw ControlPlaneSocket.Silent(truncated);
         }
     }
 }

@@ -147,8 +147,9 @@ public static class ControlPlaneSocket
     {
         try
         {
-            var space = Math.Max(0, Array.IndexOf(line, (byte)' '));
-            return [(byte)'\n', .. await answers.RunAsync(Encoding.ASCII.GetString(line, 0, space), line.AsMemory(space), cancel)];
+            var endOfName = Math.Max(0, Array.IndexOf(line, (byte)' '));
+            var name = Encoding.ASCII.GetString(line, 0, endOfName);
+            return [(byte)'\n', .. await answers.RunAsync(name, line.AsMemory(endOfName), cancel)];
         }
         catch (Exception failure)
         {

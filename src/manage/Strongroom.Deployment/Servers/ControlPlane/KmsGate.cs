@@ -27,7 +27,7 @@ public sealed class KmsGate(Layout layout, uint servers) : IDisposable
     /// <summary>Lets the servers use a cluster's KMS records from now on. Returns the socket's path.</summary>
     internal string Open(DeployedCluster cluster, string location)
     {
-        // If a person has renamed the store in hsm.json, this is the location of the cluster's own records.
+        // If a person has renamed the store in hsm.json, the location is that of the HSMs' records. Never open those.
         if (!location.Contains($"/{cluster.Cluster}-kms?", StringComparison.Ordinal))
         {
             throw new RefusalException($"The KMS has no store of its own in etcd. In hsm.json, the store must be in etcd and have the name {cluster.Cluster}.");

@@ -17,14 +17,14 @@ internal sealed class ServingZones(Layout layout, DeployedCluster cluster)
         using var asking = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         try
         {
-            var all = AskAllAsync(asking.Token);
-            var isSlow = await Task.WhenAny(all, Task.Delay(AllWithin, asking.Token)) != all;
+            var askingAll = AskAllAsync(asking.Token);
+            var isSlow = await Task.WhenAny(askingAll, Task.Delay(AllWithin, asking.Token)) != askingAll;
             if (isSlow && await FindEnoughAsync(asking.Token) is { } zones)
             {
                 return new(IsActive: true, zones);
             }
 
-            return await all;
+            return await askingAll;
         }
         finally
         {
@@ -38,10 +38,11 @@ internal sealed class ServingZones(Layout layout, DeployedCluster cluster)
         var hsmsHere = described.Hsms.Where(hsm => hsm.State == CloudHsmState.Active).ToArray();
         var serving = hsmsHere.Length > 0 ? hsmsHere : await _clusters.DescribeElsewhereAsync(cluster, cancel);
         string[] zones = [.. serving.Where(hsm => hsm.State == CloudHsmState.Active).Select(hsm => hsm.Zone)];
-        return new(zones.Length > 0 && described.State is CloudHsmState.Active or CloudHsmState.Degraded, zones);
+        var isActive = zones.Length > 0 && described.State is CloudHsmState.Active or CloudHsmState.Degraded;
+        return new(isActive, zones);
     }
 
-    // Returns null if too few HSMs serve.
+    // Returns the first two zones in which an HSM answers as active. Null if there are fewer.
     private async Task<string[]?> FindEnoughAsync(CancellationToken cancel)
     {
         var here = _clusters.Hsms(cluster);

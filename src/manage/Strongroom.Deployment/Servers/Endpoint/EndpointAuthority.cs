@@ -37,10 +37,13 @@ internal sealed class EndpointAuthority(EndpointFiles files)
     /// <summary>Creates the CA if there is none, and renews one that ends within a year. The endpoint's certificate can't outlast its CA.</summary>
     public void Prepare(DateTimeOffset now)
     {
-        if (IfUsable(Text) is not { } present || RenewIfDue(present, now) != present)
+        var isCurrent = IfUsable(Text) is { } present && RenewIfDue(present, now) == present;
+        if (!isCurrent)
         {
-            Change(text => RenewIfDue(IfUsable(text) ?? IfUsable(files.ReadCustomerAuthority()) ?? NewCa(AuthorityGeneration.FirstName, now), now));
+            Change(stored => RenewIfDue(ChooseCa(stored), now));
         }
+
+        string ChooseCa(string? stored) => IfUsable(stored) ?? IfUsable(files.ReadCustomerAuthority()) ?? NewCa(AuthorityGeneration.FirstName, now);
     }
 
     /// <summary>Creates a CA with a new key. It replaces the present one, also on the other servers of the KMS.</summary>
@@ -62,13 +65,13 @@ internal sealed class EndpointAuthority(EndpointFiles files)
     public void Issue(IPAddress address, IReadOnlyList<string> names, DateTimeOffset now)
     {
         // A restored endpoint needs a certificate before its KMS has read the CA. A throwaway CA signs that one.
-        var text = Text ?? NewCa(AuthorityGeneration.FirstName, now);
+        var caPem = Text ?? NewCa(AuthorityGeneration.FirstName, now);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var certificate = Sign(text, key, address, names, now);
-        files.WriteIssued(text[..StartOfKey(text)], key.ExportPkcs8PrivateKeyPem() + "\n", certificate);
+        var certificate = Sign(caPem, key, address, names, now);
+        files.WriteIssued(caPem[..StartOfKey(caPem)], key.ExportPkcs8PrivateKeyPem() + "\n", certificate);
         if (files.HasRsaCertificate || ServiceSettings.Find(files.Records, ServiceSettings.Kmip) is not null)
         {
-            IssueRsa(text, address, names, now);
+            IssueRsa(caPem, address, names, now);
         }
     }
 
@@ -93,22 +96,19 @@ internal sealed class EndpointAuthority(EndpointFiles files)
         return installed?.MatchesHostname(address) == true;
     }
 
-    /// <summary>Replaces the endpoint's certificate with one from another CA.</summary>
-    public void Install(OwnCertificate own)
-    {
-        // Clients keep trusting this CA too, because other machines may still have its certificates.
-        files.WriteInstalled(own, alsoTrusted: Text is { } text ? text[..StartOfKey(text)] : "");
-    }
+    /// <summary>Replaces the endpoint's certificate with one from another CA. Clients keep trusting the built-in CA
+    /// too, because other machines may still have its certificates.</summary>
+    public void Install(OwnCertificate own) => files.WriteInstalled(own, alsoTrusted: Text is { } caPem ? caPem[..StartOfKey(caPem)] : "");
 
-    private void IssueRsa(string text, IPAddress address, IEnumerable<string> names, DateTimeOffset now)
+    private void IssueRsa(string caPem, IPAddress address, IEnumerable<string> names, DateTimeOffset now)
     {
         using var key = RSA.Create(2048);
-        files.WriteRsaCertificate(Sign(text, key, address, names, now) + key.ExportPkcs8PrivateKeyPem() + "\n");
+        files.WriteRsaCertificate(Sign(caPem, key, address, names, now) + key.ExportPkcs8PrivateKeyPem() + "\n");
     }
 
-    private static string Sign(string text, AsymmetricAlgorithm key, IPAddress address, IEnumerable<string> names, DateTimeOffset now)
+    private static string Sign(string caPem, AsymmetricAlgorithm key, IPAddress address, IEnumerable<string> names, DateTimeOffset now)
     {
-        using var authority = X509Certificate2.CreateFromPem(text, text);
+        using var authority = X509Certificate2.CreateFromPem(caPem, caPem);
         using var ec = authority.GetECDsaPrivateKey();
         using var rsa = authority.GetRSAPrivateKey();
         var request = new CertificateRequest(new X500DistinguishedName($"CN={address}"), new PublicKey(key), HashAlgorithmName.SHA256);
@@ -127,25 +127,25 @@ internal sealed class EndpointAuthority(EndpointFiles files)
     }
 
     // Null if the CA lacks an extension that Issue needs. No client can depend on such a CA, so it may be replaced.
-    private static string? IfUsable(string? text)
+    private static string? IfUsable(string? caPem)
     {
-        using var authority = text is null ? null : X509Certificate2.CreateFromPem(text);
+        using var authority = caPem is null ? null : X509Certificate2.CreateFromPem(caPem);
         var isCa = authority?.Extensions.Any(extension => extension is X509BasicConstraintsExtension { CertificateAuthority: true }) == true;
-        return isCa && authority!.Extensions.Any(extension => extension is X509SubjectKeyIdentifierExtension) ? text : null;
+        return isCa && authority!.Extensions.Any(extension => extension is X509SubjectKeyIdentifierExtension) ? caPem : null;
     }
 
-    private static int StartOfKey(string text) => text.LastIndexOf("-----BEGIN ", StringComparison.Ordinal);
+    private static int StartOfKey(string caPem) => caPem.LastIndexOf("-----BEGIN ", StringComparison.Ordinal);
 
-    private static string RenewIfDue(string text, DateTimeOffset now)
+    private static string RenewIfDue(string caPem, DateTimeOffset now)
     {
-        using var certificate = X509Certificate2.CreateFromPem(text);
+        using var certificate = X509Certificate2.CreateFromPem(caPem);
         if (certificate.NotAfter >= now.AddYears(1))
         {
-            return text;
+            return caPem;
         }
 
-        using var authority = X509Certificate2.CreateFromPem(text, text);
-        return RootRenewal.Extend(authority, now.AddYears(Years)).Trim() + "\n" + text[StartOfKey(text)..];
+        using var authority = X509Certificate2.CreateFromPem(caPem, caPem);
+        return RootRenewal.Extend(authority, now.AddYears(Years)).Trim() + "\n" + caPem[StartOfKey(caPem)..];
     }
 
     private void Change(Func<string?, string> change) =>

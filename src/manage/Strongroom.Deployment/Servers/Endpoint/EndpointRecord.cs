@@ -13,12 +13,9 @@ public sealed record EndpointRecord(int Format, string Address, int Port, string
     /// <summary>The format that this version writes. Newer formats are refused.</summary>
     public const int CurrentFormat = 1;
 
-    /// <summary>
-    /// Other DNS names and IP addresses in the endpoint's certificate, for example those of a load balancer, separated by commas. Null if there are none.
-    /// </summary>
+    /// <summary>The certificate's other DNS names and IP addresses, separated by commas. Null if none.</summary>
     public string? Names { get; init; }
 
-    /// <summary>The same names as a list.</summary>
     [JsonIgnore]
     public IReadOnlyList<string> AllNames => Names?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
@@ -30,7 +27,6 @@ public sealed record EndpointRecord(int Format, string Address, int Port, string
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Origins { get; init; }
 
-    /// <summary>The same origins as a list.</summary>
     [JsonIgnore]
     public IReadOnlyList<string> AllOrigins => Origins?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
 
@@ -42,9 +38,7 @@ public sealed record EndpointRecord(int Format, string Address, int Port, string
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfDrill { get; init; }
 
-    /// <summary>
-    /// A region that AWS does not have. A client that does not know this deployment's endpoint finds no server for this region, so it sends nothing to AWS.
-    /// </summary>
+    /// <summary>AWS has no such region, so a client that lacks this endpoint's URL sends nothing to AWS.</summary>
     public const string DefaultRegion = "xx-central-1";
 
     /// <summary>The port after CloudHSM's ports, 2223 to 2225.</summary>
@@ -53,12 +47,9 @@ public sealed record EndpointRecord(int Format, string Address, int Port, string
     /// <summary>The port for metrics, on the same address. It is the port after the metrics port of HSMs.</summary>
     public const int MetricsPort = Ports.ServerMetrics;
 
-    /// <summary>The endpoint URL for clients.</summary>
-    public string Url =>
-        string.Create(
-            CultureInfo.InvariantCulture,
-            $"{(PlainHttp ? "http" : "https")}://{(Address.Contains(':', StringComparison.Ordinal) ? $"[{Address}]" : Address)}:{Port}"
-        );
+    public string Url => string.Create(CultureInfo.InvariantCulture, $"{(PlainHttp ? "http" : "https")}://{Host}:{Port}");
+
+    private string Host => Address.Contains(':', StringComparison.Ordinal) ? $"[{Address}]" : Address;
 
     [JsonIgnore]
     public IPEndPoint Listens => new(IPAddress.Parse(Address), Port);

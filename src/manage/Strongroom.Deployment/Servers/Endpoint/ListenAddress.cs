@@ -15,7 +15,7 @@ public static class ListenAddress
         var wanted = IPEndPoint.Parse(address);
         for (var poll = new PollTimer(ListenWithin, time); !poll.IsOver; await poll.PauseAsync(cancel))
         {
-            // A connection would be logged as a failed handshake.
+            // Look at the list of listeners, because a test connection would be logged as a failed handshake.
             if (IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Contains(wanted))
             {
                 return true;

@@ -164,6 +164,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
 
     private static int LifetimeInDays(X509Certificate2 certificate) => (certificate.NotAfter.ToUniversalTime() - KmipClientFolder.CreationOf(certificate)).Days;
 
+    // Refuses a folder whose certificate was registered earlier, unless this run only repeats that registration.
     private void RequireRepetition(KmipClientFolder folder, X509Certificate2 certificate, string[] registered, bool isRenewal)
     {
         var index = Array.IndexOf(registered, KmipPeer.FingerprintOf(certificate.RawData));
@@ -173,13 +174,14 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         }
 
         // Only a renewal of the last 24 hours is a repetition, or a yearly job would succeed without renewing anything.
-        if (isRenewal && (index == 0 || KmipClientFolder.CreationOf(certificate).AddDays(1) < time.GetUtcNow()))
+        var isFirstCertificate = index == 0;
+        if (isRenewal && (isFirstCertificate || KmipClientFolder.CreationOf(certificate).AddDays(1) < time.GetUtcNow()))
         {
             throw new RefusalException($"The key in {folder.Root} is in use, and is not overwritten.", OtherFolder);
         }
     }
 
-    // Returns a command that lets the client use keys. Null if its policies allow any such use, even a narrow one.
+    // Writes a policy that allows KMIP, and returns the command that attaches it. Null if any such use is allowed already.
     private string? PolicyCommand(JsonObject client, KmipClientFolder folder)
     {
         var keyArn = client.Text("KeyId").Split(':');

@@ -25,7 +25,7 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
     public (IPEndPoint Listens, string Key) Read() =>
         Find() ?? throw new RefusalException($"{layout.Root} does not serve KMIP yet.", OwnCommand.In(layout, "kmip enable"));
 
-    /// <summary>Starts KMIP on each endpoint's address, and waits for ours. Null keeps the port or the key.</summary>
+    /// <summary>Starts KMIP on all machines, and waits for this one. A null port or key stays as it is.</summary>
     public async Task<(IPEndPoint Listens, string Key)> ServeAsync(KmsConnection kms, int? port, string? key, CancellationToken cancel)
     {
         var endpoint = _endpoint.Read() ?? throw EndpointFiles.Missing(layout);
@@ -58,8 +58,8 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
         _endpoint.Records.Change(all =>
         {
             // The KMIP settings of all machines get the same key.
-            var present = all.All(ServiceSettings.Kind).Where(service => service.Service == ownSettings.Service);
-            var updated = present.Append(ownSettings).Select(service => service with { Key = key });
+            var ofAllMachines = all.All(ServiceSettings.Kind).Where(service => service.Service == ownSettings.Service);
+            var updated = ofAllMachines.Append(ownSettings).Select(service => service with { Key = key });
             return updated.Aggregate(all, (changed, service) => changed.With(ServiceSettings.Kind, service));
         });
         using (_endpoint.TakeLock())
@@ -88,14 +88,15 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
         return DefaultKey;
     }
 
-    // Null accepts any address. After a change of its port, a server still reports its old address for a moment.
+    // Waits until the server runs at this address (null: at any). After a change of its port, a server still reports
+    // its old address for a moment.
     private async Task WaitAsync(string server, string? address, CancellationToken cancel)
     {
         for (var poll = new PollTimer(Within, time); ; await poll.PauseAsync(cancel))
         {
             var parts = await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel) ?? [];
             var report = Array.Find(parts, part => part.Name == server);
-            if (report is { State: ChildState.Running } && (address is null || address == (report.Address ?? EarlierReleases.KmipAddressIn(report.Cause))))
+            if (report is { State: ChildState.Running } && (address is null || address == AddressIn(report)))
             {
                 return;
             }
@@ -108,5 +109,7 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
                 );
             }
         }
+
+        static string? AddressIn(ChildReport report) => report.Address ?? EarlierReleases.KmipAddressIn(report.Cause);
     }
 }

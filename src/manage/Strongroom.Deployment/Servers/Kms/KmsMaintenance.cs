@@ -15,13 +15,14 @@ public sealed class KmsMaintenance(Layout layout, TimeProvider time)
         var isStarted = false;
         for (var poll = new PollTimer(AnswerWithin, time); !poll.IsOver; await poll.PauseAsync(cancel))
         {
-            if (await MaintenanceSocket.AskAsync(layout.KmsSocket, request, cancel) is { } report)
+            var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, request, cancel);
+            if (report?.Failure is { } cause)
             {
-                if (report.Failure is { } cause)
-                {
-                    throw new RefusalException($"The KMS server has failed: {cause}", OwnCommand.In(layout, "status"));
-                }
+                throw new RefusalException($"The KMS server has failed: {cause}", OwnCommand.In(layout, "status"));
+            }
 
+            if (report is not null)
+            {
                 return report;
             }
 

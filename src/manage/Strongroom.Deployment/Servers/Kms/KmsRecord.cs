@@ -43,9 +43,7 @@ public sealed record KmsRecord(
     /// <summary>A PEM file with the private key of this certificate.</summary>
     public string? ClusterClientKey { get; init; }
 
-    /// <summary>
-    /// A PEM file with the CAs that certify the hardware under attested programs. If null, answers are never encrypted for attested programs.
-    /// </summary>
+    /// <summary>A PEM file with the CAs of attested hardware. Null: no answer is encrypted for attested programs.</summary>
     public string? AttestationAuthorities { get; init; }
 
     /// <summary>Returns the settings with another path for each file.</summary>

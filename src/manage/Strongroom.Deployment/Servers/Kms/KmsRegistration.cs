@@ -35,14 +35,12 @@ public static class KmsRegistration
         await files.UseNextIdentityAsync(cancel);
     }
 
-    /// <summary>
-    /// The name by which the cluster's admins know this server, or will know it. If several machines can have a KMS server, the name contains the id of an HSM
-    /// of this machine. Creates the server's identity if there is none. If the deployment already has a KMS, this is the name of its next identity.
-    /// </summary>
+    /// <summary>Returns the name of the identity to enrol (the next one, if a KMS exists), and creates that identity
+    /// if needed. If several machines can have a server, the name ends with the id of an HSM of this machine.</summary>
     public static async Task<string> ServerNameAsync(this KmsFiles files, DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
     {
         var publicKey = KeyToEnrol(files);
-        var enrolled = await admin.ListKmsServersAsync(cancel); // an interrupted run may have done this
+        var enrolled = await admin.ListKmsServersAsync(cancel); // An interrupted run may have enrolled this key.
         if (enrolled.FirstOrDefault(server => server.PublicKey.Span.SequenceEqual(publicKey)) is { Name: { } existing })
         {
             return existing;

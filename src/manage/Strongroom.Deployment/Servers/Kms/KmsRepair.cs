@@ -61,9 +61,9 @@ public sealed class KmsRepair(
             throw new RefusalException("The KMS has found other damaged records meanwhile.", again);
         }
 
-        var ofDeployment = DamagedRecords.OfDeployment(damaged).ToArray();
-        var current = ofDeployment is [] ? RecordSet.Empty : new EndpointFiles(layout).Records.ReadNewest();
-        var lost = Array.FindAll(ofDeployment, path => current.ContentOf(path) is null);
+        var deploymentPaths = DamagedRecords.OfDeployment(damaged).ToArray();
+        var current = deploymentPaths is [] ? RecordSet.Empty : new EndpointFiles(layout).Records.ReadNewest();
+        var lost = Array.FindAll(deploymentPaths, path => current.ContentOf(path) is null);
         if (lost is not [])
         {
             throw new RefusalException(
@@ -106,14 +106,14 @@ public sealed class KmsRepair(
             setAside = (await _kms.AskAsync(new() { Forget = [client] }, cancel)).SetAside;
         }
 
-        if (setAside is not [_, ..] wanted)
+        if (setAside is [])
         {
             progress.Line($"No {(clients is [] ? "" : "other ")}records of the KMS were set aside.");
             return;
         }
 
-        var found = await ReadAsync(new Layout(Path.GetFullPath(folder)), wanted, cancel);
-        foreach (var missing in wanted.Except(found.Select(record => record.Path)))
+        var found = await ReadAsync(folder, setAside, cancel);
+        foreach (var missing in setAside.Except(found.Select(record => record.Path)))
         {
             progress.Warning($"{missing} is not in this backup.");
         }
@@ -124,13 +124,13 @@ public sealed class KmsRepair(
         }
 
         await PutBackAsync(kmsRecord, found, cancel);
-        progress.Done($"restored {found.Count} of {wanted.Length} records");
+        progress.Done($"restored {found.Count} of {setAside.Length} records");
     }
 
     /// <summary>Copies one KMIP object that no longer exists from a folder into which a backup was restored.</summary>
     public async Task RestoreObjectAsync(string folder, string id, CancellationToken cancel)
     {
-        var found = await ReadAsync(new Layout(Path.GetFullPath(folder)), [$"kmip-objects/{id}"], cancel);
+        var found = await ReadAsync(folder, [$"kmip-objects/{id}"], cancel);
         if (found is [])
         {
             throw new RefusalException($"{folder} has no KMIP object {id}.", "Restore another backup, and try again.");
@@ -142,10 +142,10 @@ public sealed class KmsRepair(
 
     internal static bool IsKmipObject(string path) => path.StartsWith("kmip-objects/", StringComparison.Ordinal);
 
-    private async Task PutBackAsync(KmsRecord kmsRecord, List<StoredRecord> found, CancellationToken cancel)
+    private async Task PutBackAsync(KmsRecord kmsRecord, List<StoredRecord> records, CancellationToken cancel)
     {
-        // After a Re-key, the old record still has the name that belongs to its successor.
-        string[] paths = [.. found.Select(record => record.Path)];
+        // Refuse to restore only some KMIP objects. After a Re-key, the old record still has its successor's name.
+        string[] paths = [.. records.Select(record => record.Path)];
         var checksNames = !WithoutTakenNames && paths.Any(IsKmipObject);
         if (checksNames && (await _kms.ReadAsync(cancel)).SetAside.Except(paths).FirstOrDefault(IsKmipObject) is { } other)
         {
@@ -159,9 +159,10 @@ public sealed class KmsRepair(
         {
             [nameof(WithoutTakenNames)] = WithoutTakenNames,
             ["Records"] = new JsonArray([
-                .. found.Select(record => new JsonObject { ["Path"] = record.Path, ["Content"] = Convert.ToBase64String(record.Value.Span) }),
+                .. records.Select(record => new JsonObject { ["Path"] = record.Path, ["Content"] = Convert.ToBase64String(record.Value.Span) }),
             ]),
         };
+        // Without an approval, the call only returns the statement that admins must approve.
         var statement = (await callKms("RestoreRecords", (JsonObject)request.DeepClone(), cancel))["Statement"]!;
         progress.Line($"To approve: {statement.GetValue<string>()}.");
         var approval = await approve(kmsRecord, statement.GetValue<string>());
@@ -181,7 +182,8 @@ public sealed class KmsRepair(
         var setAside = (await _kms.ReadAsync(cancel)).SetAside;
         if (!setAside.Contains(path))
         {
-            throw new RefusalException($"{path} is not set aside. {(setAside is [] ? "No record is." : $"These records are: {string.Join(", ", setAside)}")}");
+            var choices = setAside is [] ? "No record is." : $"These records are: {string.Join(", ", setAside)}";
+            throw new RefusalException($"{path} is not set aside. {choices}");
         }
 
         await approve(kmsRecord, $"give up the KMS record {path}");
@@ -210,8 +212,9 @@ public sealed class KmsRepair(
     }
 
     // The records stay encrypted, because only the KMS can decrypt them.
-    private static async Task<List<StoredRecord>> ReadAsync(Layout rescue, IReadOnlyList<string> paths, CancellationToken cancel)
+    private static async Task<List<StoredRecord>> ReadAsync(string folder, string[] paths, CancellationToken cancel)
     {
+        var rescue = new Layout(Path.GetFullPath(folder));
         var files = new KmsFiles(rescue);
         if (!files.HasStore)
         {

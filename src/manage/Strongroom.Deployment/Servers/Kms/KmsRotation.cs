@@ -80,7 +80,7 @@ public sealed class KmsRotation(
             );
         }
 
-        // The lock is free while admins sign. If the server replaces the next identity meanwhile, their approval does not fit it.
+        // Admins sign without the lock. If the server replaces the next identity meanwhile, their approval is invalid.
         await approve(new(ApprovedOperation.RotateKmsKey, kms.Server) { Key = nextKey }, async () =>
         {
             using var heldLock = _files.TakeLock();
@@ -98,10 +98,10 @@ public sealed class KmsRotation(
         }
 
         var rotation = await ReadRotationAsync(cancel);
-        var done = (await _kms.ReadAsync(cancel)).Rotation;
-        if (UsesNewKey(rotation, done))
+        var serverProgress = (await _kms.ReadAsync(cancel)).Rotation;
+        if (UsesNewKey(rotation, serverProgress))
         {
-            return DescribeLeft(done);
+            return DescribeLeft(serverProgress);
         }
 
         return await admin.ListTokenEpochsAsync(cancel) is [.., { Begun: 0, WaitsFor: { Length: > 0 } hsms }]
@@ -126,10 +126,7 @@ public sealed class KmsRotation(
     internal static bool UsesNewKey(GetKmsRotationReply rotation, RotationProgress done) =>
         rotation.Reached >= rotation.Wanted && done.Epoch >= rotation.Wanted;
 
-    internal static string? DescribeLeft(RotationProgress done)
-    {
-        return done.Left == 0 ? null : $"the KMS to re-encrypt {Plural.Of(done.Left, "record")}";
-    }
+    internal static string? DescribeLeft(RotationProgress done) => done.Left == 0 ? null : $"the KMS to re-encrypt {Plural.Of(done.Left, "record")}";
 
     private async Task RequireEnrolledAsync(CancellationToken cancel)
     {
@@ -190,7 +187,7 @@ public sealed class KmsRotation(
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
-            return [];
+            return []; // An HSM of an earlier release has no approval requests.
         }
     }
 }

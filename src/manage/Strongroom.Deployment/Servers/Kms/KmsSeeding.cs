@@ -26,10 +26,12 @@ public static class KmsSeeding
         return new ClusterControl(layout).Find(kms.Cluster);
     }
 
-    /// <summary>Lists HSM keys with chosen material, before they are created. The list is a file, because only their owners can see such keys.</summary>
+    /// <summary>Records the labels of seeded HSM keys in a file, because only a key's owner can see it in the HSM.
+    /// Call this before the keys are created.</summary>
     public static void NoteHsmKeys(Layout layout, IEnumerable<string> labels)
     {
-        if (labels.Select(Printable.Text).ToArray() is [_, ..] added && !DevelopmentMode.IsOn(layout))
+        var added = labels.Select(Printable.Text).ToArray();
+        if (added is not [] && !DevelopmentMode.IsOn(layout))
         {
             SeededKeysFile.Add(layout, added);
         }
@@ -46,22 +48,14 @@ public static class KmsSeeding
 
         foreach (var label in SeededKeysFile.Read(layout))
         {
-            yield return new(
-                kind,
-                label,
-                $"the HSM key {label} comes from a seed file, so its material is not secret",
-                $"{kind.Step} Then remove its line from {SeededKeysFile.PathIn(layout)}."
-            );
+            var text = $"the HSM key {label} comes from a seed file, so its material is not secret";
+            yield return new(kind, label, text, $"{kind.Step} Then remove its line from {SeededKeysFile.PathIn(layout)}.");
         }
 
         if (new EarlierReleases(layout).FindSeedCopy() is { } file)
         {
-            yield return new(
-                kind,
-                file,
-                $"an earlier release has seeded the keys in {file}, which has their material in plaintext",
-                $"{kind.Step} Then delete the file."
-            );
+            var text = $"an earlier release has seeded the keys in {file}, which has their material in plaintext";
+            yield return new(kind, file, text, $"{kind.Step} Then delete the file.");
         }
     }
 

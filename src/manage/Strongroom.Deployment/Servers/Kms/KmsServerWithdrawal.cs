@@ -38,13 +38,11 @@ public sealed class KmsServerWithdrawal(Layout layout, HsmClient admin, Func<App
             return;
         }
 
-        progress.Line(
-            "The withdrawn server still knows the key of the KMS's records. " + "To replace that key, run this on a machine with an enrolled server:"
-        );
+        progress.Line("The withdrawn server still knows the key of the KMS's records. To replace that key, run this on a machine with an enrolled server:");
         progress.Command(OwnCommand.In(layout, "kms rotate"));
     }
 
-    // Returns the epoch of the metadata key that was ordered last. An HSM of an earlier release orders none.
+    // Returns the epoch of the newest metadata key that the HSMs have requested. Earlier releases request none.
     private async Task<ulong> ReadOrderedEpochAsync(CancellationToken cancel)
     {
         try

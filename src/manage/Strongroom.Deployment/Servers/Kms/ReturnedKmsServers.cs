@@ -41,8 +41,5 @@ internal static class ReturnedKmsServers
     private static bool ListsServers(HsmStatus hsm) => hsm.IsServing && hsm.Report.Module.Users > 0;
 
     // Uses the servers of all HSMs, because one HSM may not have read a new enrolment yet.
-    private static string[] EnrolledAt(IEnumerable<HsmStatus> hsms)
-    {
-        return [.. hsms.SelectMany(hsm => hsm.Report.Module.KmsLagSeconds.Keys).Distinct()];
-    }
+    private static string[] EnrolledAt(IEnumerable<HsmStatus> hsms) => [.. hsms.SelectMany(hsm => hsm.Report.Module.KmsLagSeconds.Keys).Distinct()];
 }

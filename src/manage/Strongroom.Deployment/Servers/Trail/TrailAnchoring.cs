@@ -37,7 +37,8 @@ internal sealed class TrailAnchoring(Layout layout)
 
     private HsmRecord[] Hsms => Cluster is { } cluster ? new ClusterControl(layout).Hsms(cluster) : [];
 
-    /// <summary>Returns the HSMs on other machines, if none of them has signed a log. Nothing says which of them share a machine and so a log.</summary>
+    /// <summary>Returns all HSMs on other machines if none of them has signed a log, and otherwise none. One signer
+    /// is enough, because it is unknown which HSMs share a machine, and so a log.</summary>
     public IEnumerable<string> FindSilent(WireTrailAnchor[]? anchors)
     {
         var others = KnownCluster.ElsewhereOf(layout, Hsms).Select(place => place.Hsm).ToArray();
@@ -52,7 +53,7 @@ internal sealed class TrailAnchoring(Layout layout)
         var places = KnownCluster.ElsewhereOf(layout, Hsms);
         var hsmsWithoutServers = Task.WhenAll(OtherMachines.Select(machine => FindWithoutServersAsync(machine, limit.Token)));
         var serves = await Task.WhenAll(places.Select(AnswersAsync));
-        var silentHsms = places.Where((_, at) => !serves[at]).Select(place => place.Hsm);
+        var silentHsms = places.Where((_, index) => !serves[index]).Select(place => place.Hsm);
         return [.. silentHsms.Union((await hsmsWithoutServers).SelectMany(hsms => hsms))];
 
         async Task<bool> AnswersAsync(HsmPlace place)
@@ -62,8 +63,8 @@ internal sealed class TrailAnchoring(Layout layout)
                 var remote = new RemoteHsms(await new ClusterControl(layout).ClientOptionsAsync(Cluster!, limit.Token));
                 return await remote.AnswersAsync(place, limit.Token);
             }
-            catch (Exception silent)
-                when (silent is RefusalException or IOException or HsmRefusedException or HsmUnreachableException or OperationCanceledException
+            catch (Exception failed)
+                when (failed is RefusalException or IOException or HsmRefusedException or HsmUnreachableException or OperationCanceledException
                     && !cancel.IsCancellationRequested
                 )
             {
@@ -146,10 +147,10 @@ internal sealed class TrailAnchoring(Layout layout)
             }
             catch (HsmRefusedException refused)
             {
-                var isEarlier = refused.Rv == Ckr.FunctionNotSupported;
-                causes.Add(isEarlier ? $"{hsm.Hsm} runs an earlier release" : $"{hsm.Hsm}: {refused.Cause}");
+                var isEarlierRelease = refused.Rv == Ckr.FunctionNotSupported;
+                causes.Add(isEarlierRelease ? $"{hsm.Hsm} runs an earlier release" : $"{hsm.Hsm}: {refused.Cause}");
             }
-            catch (Exception silent) when (silent is HsmUnreachableException or OperationCanceledException && !cancel.IsCancellationRequested)
+            catch (Exception failed) when (failed is HsmUnreachableException or OperationCanceledException && !cancel.IsCancellationRequested)
             {
                 causes.Add($"{hsm.Hsm} does not answer");
             }

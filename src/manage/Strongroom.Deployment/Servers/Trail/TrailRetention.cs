@@ -57,16 +57,14 @@ internal sealed class TrailRetention(Layout layout)
         }
 
         var sharedAudit = records.Find(SharedValue.Kind, "hsm/audit")?.Json is { } json ? JsonNode.Parse(json) : null;
-        var localAudits = DeploymentFile
-            .Read(layout)
-            .Hsms.Where(hsm => hsm.Cluster == cluster && LocalLogs.HasAuditLog(layout, hsm))
-            .Select(hsm => LocalLogs.ReadAuditSettings(layout, hsm));
+        var ownHsms = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster && LocalLogs.HasAuditLog(layout, hsm));
+        var localAudits = ownHsms.Select(hsm => LocalLogs.ReadAuditSettings(layout, hsm));
         int?[] auditDays = [.. localAudits.Append(sharedAudit).Select(audit => (int?)audit?["keepDays"])];
         var trailDays = Math.Max(_folders.Retention.Days, KmsSetting.FindNumber(mainRecords, KmsSetting.TrailDays) ?? TrailKeeping.DefaultDays);
         return TimesInRepository(trailDays, auditDays);
     }
 
-    /// <param name="auditDays">The limit of each audit log. Null for a log without one.</param>
+    /// <summary>Audit logs get the longest of all limits. If one of them has no limit (null), none has.</summary>
     internal static (TimeSpan Trail, TimeSpan? Audit) TimesInRepository(int trailDays, int?[] auditDays)
     {
         TimeSpan? audit = auditDays.Any(days => days is null) ? null : TimeSpan.FromDays(Math.Max(trailDays, auditDays.Max() ?? 0));

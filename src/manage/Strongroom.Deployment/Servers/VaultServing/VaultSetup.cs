@@ -166,12 +166,12 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         {
             var atPath = VaultSecret.At(all, $"{mount}/{id}");
             var chosen = atPath is [var only] && machine is null ? only : Array.Find(atPath, other => other.Machine == (machine ?? Records.Machine));
-            var secret = chosen
-                ?? throw new RefusalException(
-                    atPath is []
-                        ? $"There is no secret {mount}/{id}."
-                        : $"Add --machine with one of these: {string.Join(", ", atPath.Select(copy => copy.Machine))}."
-                );
+            if (chosen is not { } secret)
+            {
+                var machines = string.Join(", ", atPath.Select(copy => copy.Machine));
+                throw new RefusalException(atPath is [] ? $"There is no secret {mount}/{id}." : $"Add --machine with one of these: {machines}.");
+            }
+
             var others = all.Without(VaultSecret.Kind, other =>
                 other.Path == secret.Path && (other.Ciphertext is null || other.Ciphertext == secret.Ciphertext)
             );
@@ -196,7 +196,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         return answer.Text("CiphertextBlob");
     }
 
-    // The key is named as at the secret's creation, or by the id that `vault secret list` shows.
+    // kmsKey can be the name with which the secret was created, or the id that `vault secret list` shows.
     private static bool HasDataKeyUnder(VaultSecret secret, string kmsKey) =>
         secret.Ciphertext is not null && (secret.Key == kmsKey || SecretKeyUse.Of(secret)?.KeyId == kmsKey);
 
@@ -214,7 +214,7 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         var atPath = VaultSecret.At(all, secret.Path);
         if (atPath is [{ IsUnread: true } unread])
         {
-            // The data key is retired instead of deleted, because its read may not have been noted.
+            // Retire the data key instead of deleting it, because a client may have read it without that being recorded.
             var id = $"replaced-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
             var firstPath = unread.FirstPath ?? unread.Path;
             var retired = unread with { Mount = VaultSecret.RetiredMount, Id = id, FirstPath = firstPath };

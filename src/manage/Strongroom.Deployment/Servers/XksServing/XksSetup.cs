@@ -33,18 +33,17 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
         var (authority, _) = ClientsOf(FileOf(layout).Read(), wanted.ClientAuthority, wanted.ClientName);
         ServerInputs.CheckProxyCertificates(certificate, key, authority);
         ListenAddress.RequireFree(listens, FileOf(layout).Read()?.Listens);
-        var user = wanted.User;
         var password = askPassword();
         await using (var client = await clusters.ConnectAsync(cluster, cancel))
         {
-            await client.LoginAsync(UserType.User, user, password, cancel);
+            await client.LoginAsync(UserType.User, wanted.User, password, cancel); // Only checks the password.
         }
 
         ServiceUnit.Lend(layout, wanted.ClientAuthority is { Length: > 0 } ? [certificate, key, authority!] : [certificate, key]);
         var served = Change(old =>
         {
             var clients = ClientsOf(old, wanted.ClientAuthority, wanted.ClientName);
-            return new XksRecord(XksRecord.CurrentFormat, cluster.Cluster, listens.ToString(), certificate, key, user, Encoding.UTF8.GetString(password))
+            return new XksRecord(XksRecord.CurrentFormat, cluster.Cluster, listens.ToString(), certificate, key, wanted.User, Encoding.UTF8.GetString(password))
             {
                 ClientAuthority = clients.Authority,
                 ClientName = clients.Name,
@@ -67,10 +66,8 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
         }
     }
 
-    /// <summary>
-    /// Returns which clients may send requests: the authority that must have signed their certificates, and the name in these certificates. If an option is not
-    /// given, the old value stays. Otherwise a command that only sets a new password would open the proxy to everybody. An empty text removes the value.
-    /// </summary>
+    /// <summary>Returns the CA and the name that client certificates must have. "" removes a value. Null keeps it,
+    /// or a command that only sets a new password would open the proxy to everybody.</summary>
     internal static (string? Authority, string? Name) ClientsOf(XksRecord? old, string? authority, string? name)
     {
         var newAuthority = authority switch

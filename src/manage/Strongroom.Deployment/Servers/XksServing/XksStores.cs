@@ -111,10 +111,10 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
     /// <summary>Returns the key store with other keys or callers. If it has no credential, it gets one.</summary>
     internal XksStore With(XksStore store, string[] keys, string[] principals)
     {
-        if (keys.FirstOrDefault(key => !LabelPattern().IsMatch(key)) is { } foreign)
+        if (keys.FirstOrDefault(key => !LabelPattern().IsMatch(key)) is { } invalidLabel)
         {
             throw new RefusalException(
-                $"AWS can't ask for a key with the label '{foreign}': it takes 1 to 128 letters, digits, -, _ and dots.",
+                $"AWS can't ask for a key with the label '{invalidLabel}': it takes 1 to 128 letters, digits, -, _ and dots.",
                 "cloudhsm-cli key set-attribute gives the key another label."
             );
         }

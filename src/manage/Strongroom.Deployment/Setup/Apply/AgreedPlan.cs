@@ -10,7 +10,7 @@ public sealed class AgreedPlan(Func<Task<IDisposable>> begin, Func<Task<IReadOnl
     /// <returns>Whether the deployment is now as wanted. False if the user did not agree.</returns>
     public async Task<bool> RunAsync(Action<PlannedStep> done, CancellationToken cancel)
     {
-        // The lock is free while the user decides, so the plan is read again after that. An empty one runs at once.
+        // Repeats until the plan, read under the lock, is empty or equals the agreed one. The user decides without the lock.
         string[] agreed = [];
         while (true)
         {

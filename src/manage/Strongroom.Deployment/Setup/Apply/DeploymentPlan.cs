@@ -41,13 +41,13 @@ public sealed class DeploymentPlan(
         return Of(wanted, [.. status.Hsms.Where(hsm => hsm.State == HsmRunState.Blank).Select(hsm => hsm.Hsm)]);
     }
 
-    internal PlannedStep[] Of(WantedDeployment wanted, HashSet<string> blank) =>
+    internal PlannedStep[] Of(WantedDeployment wanted, HashSet<string> blankHsms) =>
         [
             .. wanted.Endpoint is null ? [] : Endpoint(wanted.Endpoint),
             .. wanted.Regions.OrderBy(region => region.Key, StringComparer.Ordinal).SelectMany(region => Region(region.Key, region.Value)),
             .. wanted.Hosts.SelectMany(Host),
             .. wanted.Prices is null ? [] : Prices(wanted.Prices),
-            .. wanted.Cluster is null ? [] : Cluster(wanted.Cluster, unjoined: blank),
+            .. wanted.Cluster is null ? [] : Cluster(wanted.Cluster, unjoined: blankHsms),
         ];
 
     private IEnumerable<PlannedStep> Endpoint(WantedEndpoint wanted)
@@ -90,15 +90,8 @@ public sealed class DeploymentPlan(
 
     private IEnumerable<PlannedStep> Host(WantedHost wanted)
     {
-        var host = new PoolHost(
-            ParseAddress(wanted.Address).ToString(),
-            wanted.Zone,
-            wanted.Reach,
-            wanted.Directory,
-            wanted.EtcdCa,
-            wanted.EtcdCert,
-            wanted.EtcdKey
-        );
+        var address = ParseAddress(wanted.Address).ToString();
+        var host = new PoolHost(address, wanted.Zone, wanted.Reach, wanted.Directory, wanted.EtcdCa, wanted.EtcdCert, wanted.EtcdKey);
         var listed = new PoolHosts(layout, time).Read().Hosts.FirstOrDefault(other => other.Address == host.Address);
         if (listed is null || !listed.IsSame(host))
         {
@@ -173,7 +166,7 @@ public sealed class DeploymentPlan(
             unmatched.Remove(match!);
         }
 
-        // A new HSM that has not joined the cluster yet continues to join if the file describes it. Otherwise it is deleted.
+        // Delete the unjoined HSMs that the file does not describe. The others are in `missing`, and continue to join.
         foreach (var hsm in unmatched.Where(hsm => unjoined.Contains(hsm.Hsm)))
         {
             yield return new PlannedStep($"delete {hsm.Hsm} in zone {hsm.Zone}, which never joined {cluster.Cluster}", cancel =>

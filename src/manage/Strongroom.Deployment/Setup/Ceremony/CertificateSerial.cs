@@ -7,10 +7,8 @@ internal static class CertificateSerial
 {
     private const int Bytes = 16;
 
-    /// <summary>
-    /// Returns a positive random number of 16 bytes, never shorter. RFC 5280 4.1.2.2 allows at most 20 bytes. CAs must use at least 64 random bits, which this
-    /// number exceeds.
-    /// </summary>
+    /// <summary>Returns a positive random number of exactly 16 bytes. RFC 5280 4.1.2.2 allows at most 20 bytes, and
+    /// CAs must use at least 64 random bits.</summary>
     public static byte[] Draw()
     {
         var serial = RandomNumberGenerator.GetBytes(Bytes);

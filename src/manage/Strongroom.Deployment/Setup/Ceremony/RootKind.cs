@@ -1,8 +1,6 @@
 namespace Strongroom.Deployment.Setup.Ceremony;
 
-/// <summary>
-/// The two roots of an HSM's identity: one belongs to the owner of the hardware, the other to its manufacturer. In CloudHSM, AWS is the owner.
-/// </summary>
+/// <summary>The two roots of an HSM's identity. In CloudHSM, the hardware's owner is AWS.</summary>
 public enum RootKind
 {
     Owner,

@@ -18,7 +18,7 @@ public static class DevelopmentMode
     public static string NewClusterId(Layout layout) =>
         IsOn(layout) ? (DevelopmentCluster.Prefix + ResourceName.Draw())[..DevelopmentCluster.IdLength] : ClusterId.New().Value;
 
-    /// <summary>For commands that would run such a deployment in another way, or make it look secure.</summary>
+    /// <summary>Throws in development mode, so that no command runs it in another way or makes it look secure.</summary>
     public static void Refuse(Layout layout)
     {
         if (IsOn(layout))

@@ -11,7 +11,8 @@ internal static class BackupAnswers
     public static RegionRecord? Read(InitAnswers answers, string region, RegionRecord? present, string folder)
     {
         var endpoint = answers.S3Endpoint == "amazon" ? null : answers.S3Endpoint;
-        if (answers.Backups == InitAnswers.None && (answers.S3Ca ?? answers.S3Credentials ?? endpoint) is not null)
+        var hasS3Answers = (answers.S3Ca ?? answers.S3Credentials ?? endpoint) is not null;
+        if (answers.Backups == InitAnswers.None && hasS3Answers)
         {
             throw new RefusalException(
                 "The answer \"backups\" is 'none', so \"s3_ca\", \"s3_credentials\" and \"s3_endpoint\" would have no effect.",

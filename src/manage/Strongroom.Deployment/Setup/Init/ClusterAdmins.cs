@@ -51,7 +51,7 @@ internal sealed class ClusterAdmins(
         return [.. answers.Admins!.Take(needed).Select(admin => new WireAdminWord(admin, Password(admin, isNew: false), Signature: null))];
     }
 
-    /// <summary>Makes a change in a login. If the HSM opens a request for it, the admins approve that, and the change is repeated.</summary>
+    /// <summary>Runs an operation. If the HSM demands approvals, the admins give them, and it runs again.</summary>
     public async Task ChangeAsync(HsmClient client, Func<Task> operation, CancellationToken cancel)
     {
         try

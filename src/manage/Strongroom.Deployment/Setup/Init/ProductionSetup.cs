@@ -91,10 +91,9 @@ public sealed class ProductionSetup(
     /// <summary>Runs the set-up, and then clears all secrets.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
-        await using (this)
-        {
-            await new ClusterSetup(Layout, this, new(Layout, commands, progress, time), progress, time).RunAsync(cancel);
-        }
+        await using var choices = this;
+        var provisioner = new HsmProvisioner(Layout, commands, progress, time);
+        await new ClusterSetup(Layout, choices, provisioner, progress, time).RunAsync(cancel);
     }
 
     /// <summary>Backs up the finished cluster. An automatic backup may have run in the middle of the setup, and the next one is due a day later.</summary>
@@ -119,13 +118,13 @@ public sealed class ProductionSetup(
         var hsm = new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, address);
         if (index > 0)
         {
-            return hsm; // It takes the rest from the first one.
+            return hsm; // Later HSMs copy the store and the options of the first one.
         }
 
         var chosen = RootOptions.Where(option => option.Value is not (null or InitAnswers.None));
         var options = chosen.SelectMany(option => new[] { option.Name, option.Value! }).ToList();
 
-        // An existing HSM's module comes first, because the saved answers don't change when the module is updated.
+        // Name the FIPS module only if no HSM has one yet, because the saved answers miss later updates of the module.
         if (NamesFipsModule && _clusters.Hsms(cluster).All(existing => FipsFiles.Of(Layout, existing.Id) is null))
         {
             options.AddRange(new FipsFiles(answers.FipsModule!, answers.FipsConfig!).Options);
@@ -194,7 +193,8 @@ public sealed class ProductionSetup(
         }
 
         answers.RequireValidName();
-        if ((NamesFipsModule && answers.Mode != "FIPS") || (!NamesFipsModule && answers.FipsConfig is not null))
+        var areFipsAnswersValid = NamesFipsModule ? answers.Mode == "FIPS" : answers.FipsConfig is null;
+        if (!areFipsAnswersValid)
         {
             throw new RefusalException("The answers \"fips_module\" and \"fips_config\" need each other, and the mode FIPS.");
         }
@@ -348,7 +348,7 @@ public sealed class ProductionSetup(
         await WriteBundlesAsync(cancel);
     }
 
-    // Admins find the cluster through the file beside their keys.
+    // Writes the cluster's bundle for each application, and beside the admins' keys, where their commands find it.
     private async Task WriteBundlesAsync(CancellationToken cancel)
     {
         var bundle = await Bundle.OfAsync(Layout, DeploymentFile.Read(Layout).Clusters[0], cancel);

@@ -54,7 +54,11 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     /// <summary>Gives the endpoint another address, and a certificate for it.</summary>
     /// <param name="keepsCertificate">Whether the operator must install a new certificate instead.</param>
     internal EndpointRecord Move(IPAddress address, bool keepsCertificate = false) =>
-        Change(record => keepsCertificate ? record with { Address = address.ToString() } : Issue(record with { Address = address.ToString() }));
+        Change(record =>
+        {
+            var moved = record with { Address = address.ToString() };
+            return keepsCertificate ? moved : Issue(moved);
+        });
 
     /// <summary>Marks that the endpoint needs a certificate from the CA of the KMS servers that it joins.</summary>
     public void AwaitCertificate() => Change(record => record with { AwaitsCertificate = true });
@@ -86,16 +90,17 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             var local = _files.Records.Local;
             var sharedNames = ReadSharedNames();
             var lacksNames = sharedNames.Except(record.AllNames).Any();
-            var named = lacksNames ? record with { Names = string.Join(',', record.AllNames.Union(sharedNames)) } : record;
+            var withSharedNames = lacksNames ? record with { Names = string.Join(',', record.AllNames.Union(sharedNames)) } : record;
 
             bool IsUpgradingFrom01() => Setting.Read(local.Committed, Setting.CommonIdentities) is not null;
             bool HasDeploymentsCa() => local.Revision > 0 || (local.Home != RecordHome.File && IsUpgradingFrom01());
 
             // After `--new-ca` on another machine, this endpoint keeps its certificate until its clients have the new CA.
-            var isDue = record.AwaitsCertificate ? HasDeploymentsCa() : named != record && Authority.IsInUse;
-            if (isDue)
+            var needsCertificate = record.AwaitsCertificate ? HasDeploymentsCa() : withSharedNames != record && Authority.IsInUse;
+            if (needsCertificate)
             {
-                record = Authority.HasInstalled(record.Address) ? record with { AwaitsCertificate = false } : Issue(named with { AwaitsCertificate = false });
+                var certified = Authority.HasInstalled(record.Address) ? record : Issue(withSharedNames);
+                record = certified with { AwaitsCertificate = false };
             }
 
             Authority.AddRsa(record, time.GetUtcNow());
@@ -103,10 +108,8 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         });
     }
 
-    /// <summary>
-    /// Takes over the endpoint of another deployment, whose files are already in place. If its address is free on this machine, the endpoint keeps it, so that
-    /// clients can continue without a change. Otherwise it gets another address. This creates no user.
-    /// </summary>
+    /// <summary>Takes over another deployment's endpoint, whose files are in place, and creates no user. It keeps the
+    /// address if that is free on this machine, so that clients need no change.</summary>
     /// <param name="address">The new address, if clients on other machines can't use the old one; null for a loopback address.</param>
     /// <param name="isTrial">A trial must not answer production's clients, so it keeps only a loopback address.</param>
     /// <param name="isWhereItWas">Whether the endpoint has kept its address.</param>
@@ -168,8 +171,8 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         layout.Create();
         var now = time.GetUtcNow();
         var identities = _files.Records.Read().Identities();
-        var hasAdmin = identities is not null && ReferenceEquals(WithAdministrator(identities, now), identities);
-        if (!hasAdmin)
+        var hasAdministrator = identities is not null && ReferenceEquals(WithAdministrator(identities, now), identities);
+        if (!hasAdministrator)
         {
             _files.Identities.Change(record => WithAdministrator(record, now));
         }
@@ -191,7 +194,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
 
     private string[] ReadSharedNames() => Setting.Read(_files.Records.Read(), Setting.EndpointNames)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
-    // Returns null if the names differ, but the current certificate is from another CA.
+    // Sets the names, and issues a certificate for them. Returns null if the present certificate is from another CA.
     private EndpointRecord? TryUseNames(EndpointRecord record, string[] names)
     {
         if (record.AllNames.ToHashSet().SetEquals(names))

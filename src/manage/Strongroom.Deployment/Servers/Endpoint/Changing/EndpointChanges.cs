@@ -53,9 +53,9 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
     public void Install(string certificate, string key, string authority)
     {
         var files = new EndpointFiles(layout);
-        var own = new OwnCertificate(certificate, key, authority, files.Read() ?? throw EndpointFiles.Missing(layout), time.GetUtcNow());
+        var ownCertificate = new OwnCertificate(certificate, key, authority, files.Read() ?? throw EndpointFiles.Missing(layout), time.GetUtcNow());
         using var heldLock = files.TakeLock();
-        new EndpointAuthority(files).Install(own);
+        new EndpointAuthority(files).Install(ownCertificate);
         progress.Done("this machine's endpoint, console, Vault API and KMIP use the certificate for new connections");
         progress.Line($"Clients verify it with {files.Authority}.");
     }

@@ -14,7 +14,7 @@ public static class EndpointStart
         {
             switch (await new StatusReader(layout, time).ReadEndpointAsync(cancel))
             {
-                case null:
+                case null: // The deployment has no endpoint.
                     return;
 
                 case { IsServing: true } endpoint:

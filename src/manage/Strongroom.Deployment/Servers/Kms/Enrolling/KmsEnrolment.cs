@@ -23,15 +23,16 @@ public sealed class KmsEnrolment(
 {
     private static readonly TimeSpan JoinWithin = TimeSpan.FromSeconds(30);
 
+    private readonly KmsFiles _files = new(layout);
+
     /// <summary>Creates the KMS. If it exists and its server was withdrawn, enrols the server with a new identity.</summary>
     public async Task RunAsync(string? clusterId, CancellationToken cancel)
     {
-        var files = new KmsFiles(layout);
-        if (files.Read() is { } existing)
+        if (_files.Read() is { } existing)
         {
             await ReplaceIdentityAsync(clusterId, existing, cancel);
 
-            // The lock is released by now. The server needs it for a scheduled rotation that is due.
+            // Wait without the KMS's lock, because the server needs it if a scheduled rotation is due.
             await KmsReturn.AwaitAsync(layout, approve: null, progress, time, cancel);
             return;
         }
@@ -43,14 +44,14 @@ public sealed class KmsEnrolment(
 
         var cluster = new ClusterControl(layout).Find(clusterId);
         await using var admin = await login();
-        var name = await files.ServerNameAsync(cluster, admin, cancel);
+        var name = await _files.ServerNameAsync(cluster, admin, cancel);
         if (new ClusterStore(layout, cluster).IsEtcd)
         {
             new EndpointSetup(layout, time).AwaitCertificate();
         }
 
-        await approve(admin, files.EnrolmentAs(name), () => files.CreateAsync(cluster, admin, cancel));
-        var created = files.Read()!;
+        await approve(admin, _files.EnrolmentAs(name), () => _files.CreateAsync(cluster, admin, cancel));
+        var created = _files.Read()!;
         await new SupervisorControl(layout, time).StartAsync(cancel);
         progress.Done($"the KMS makes its keys in {created.Cluster}, whose admins know it as {created.Server}");
         if (created.IsShared)
@@ -65,7 +66,6 @@ public sealed class KmsEnrolment(
 
     private async Task ReplaceIdentityAsync(string? clusterId, KmsRecord kms, CancellationToken cancel)
     {
-        var files = new KmsFiles(layout);
         var cluster = new ClusterControl(layout).Find(clusterId ?? kms.Cluster);
         if (cluster.Cluster != kms.Cluster)
         {
@@ -74,21 +74,22 @@ public sealed class KmsEnrolment(
 
         await using var admin = await login();
         ApprovedChange enrolment;
-        using (files.TakeLock())
+        using (_files.TakeLock())
         {
             await RequireWithdrawnAsync(admin, kms, cancel);
-            enrolment = files.EnrolmentAs(await files.ServerNameAsync(cluster, admin, cancel));
+            enrolment = _files.EnrolmentAs(await _files.ServerNameAsync(cluster, admin, cancel));
         }
 
         await approve(admin, enrolment, async () =>
         {
-            using var heldLock = files.TakeLock();
+            using var heldLock = _files.TakeLock();
             await RequireWithdrawnAsync(admin, kms, cancel);
-            await files.ReplaceIdentityAsync(cluster, admin, cancel);
+            await _files.ReplaceIdentityAsync(cluster, admin, cancel);
         });
         progress.Line($"The admins of {kms.Cluster} now know this server as {enrolment.Target}.");
         var enrolled = await admin.ListKmsServersAsync(cancel);
-        if (enrolled.Select(server => server.Name).Except([enrolment.Target]).ToArray() is { Length: > 0 } others)
+        var others = enrolled.Select(server => server.Name).Except([enrolment.Target]).ToArray();
+        if (others is not [])
         {
             progress.Line($"Also enrolled: {string.Join(", ", others)}. If one of these is an earlier identity of this server, withdraw it.");
         }
@@ -96,9 +97,8 @@ public sealed class KmsEnrolment(
 
     private async Task RequireWithdrawnAsync(HsmClient admin, KmsRecord kms, CancellationToken cancel)
     {
-        var files = new KmsFiles(layout);
         var enrolled = await admin.ListKmsServersAsync(cancel);
-        if (files.IsAmong(enrolled))
+        if (_files.IsAmong(enrolled))
         {
             throw new RefusalException($"{DescribeExistingKms(kms)} To give its server a new identity, run:", OwnCommand.In(layout, "kms rotate"));
         }
@@ -107,7 +107,7 @@ public sealed class KmsEnrolment(
         {
             throw new RefusalException(
                 $"The store of {kms.Cluster} is from before this KMS was created. It lacks the secret that opens the KMS's records.",
-                $"Put a newer store back, or restore a newer backup. To give up all KMS keys instead, move {files.Folder} away and repeat this command."
+                $"Put a newer store back, or restore a newer backup. To give up all KMS keys instead, move {_files.Folder} away and repeat this command."
             );
         }
     }

@@ -16,6 +16,7 @@ internal sealed class KmsMachine(Layout layout, DeployedCluster cluster)
 
     public bool HasOtherMachines => KnownCluster.ElsewhereOf(layout, _clusters.Hsms(cluster)) is not [];
 
+    /// <summary>Returns the KMS servers that the first answering HSM of this machine knows. Null if none names any.</summary>
     public async Task<string[]?> ListServersAsync(CancellationToken cancel)
     {
         foreach (var hsm in _clusters.Hsms(cluster))
@@ -30,8 +31,8 @@ internal sealed class KmsMachine(Layout layout, DeployedCluster cluster)
                     return [.. servers];
                 }
             }
-            catch (Exception silent)
-                when (silent is HsmUnreachableException or HsmRefusedException or OperationCanceledException && !cancel.IsCancellationRequested)
+            catch (Exception failed)
+                when (failed is HsmUnreachableException or HsmRefusedException or OperationCanceledException && !cancel.IsCancellationRequested)
             {
                 // Another HSM of this machine may answer.
             }

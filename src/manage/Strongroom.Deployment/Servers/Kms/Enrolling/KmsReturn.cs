@@ -21,8 +21,8 @@ internal static class KmsReturn
     // The KMS tries to start every 5 seconds. After this time, its status is not from before the recovery any more.
     private static readonly TimeSpan MaxRetry = TimeSpan.FromSeconds(12);
 
-    /// <summary>Tells the cluster's KMS, also one that is restored but not yet in use, that the cluster goes back to an older state.</summary>
-    /// <returns>Null if there is no KMS, or if it has been told before.</returns>
+    /// <summary>Marks in the KMS's folder that its cluster goes back to an older state. That KMS may be a restored
+    /// one that is not in use yet. Returns null if the cluster has no KMS, or if the mark already exists.</summary>
     public static OlderRecords? Announce(Layout layout, DeployedCluster cluster)
     {
         var isInUse = new KmsFiles(layout).Read()?.Cluster == cluster.Cluster;
@@ -56,7 +56,7 @@ internal static class KmsReturn
         await supervisor.StartAsync(cancel);
         await kms.AskAsync(new() { Check = true }, cancel);
 
-        // The question changes if another server reports newer records meanwhile.
+        // Admins may have to approve again, if another server reports newer records meanwhile.
         HashSet<Acceptance> approved = [];
         var retry = new PollTimer(MaxRetry, time);
 
@@ -65,13 +65,13 @@ internal static class KmsReturn
         for (var poll = new PollTimer(MaxWait, time); ; await poll.PauseAsync(cancel))
         {
             var report = await kms.ReadAsync(cancel);
-            var question = report.Older is { } older ? Acceptance.Parse(older) : null;
-            if (approve is not null && question is not null && approved.Count < MaxApprovals && approved.Add(question))
+            var olderState = report.Older is { } older ? Acceptance.Parse(older) : null;
+            if (approve is not null && olderState is not null && approved.Count < MaxApprovals && approved.Add(olderState))
             {
-                progress.Line($"The KMS does not serve: {OlderRecords.Describe(question)}.");
-                var approval = await approve(OlderRecords.StatementOf(question));
+                progress.Line($"The KMS does not serve: {OlderRecords.Describe(olderState)}.");
+                var approval = await approve(OlderRecords.StatementOf(olderState));
                 await kms.AskAsync(new() { AcceptOlder = approval.ToArray() }, cancel);
-                progress.Done($"the KMS's records are accepted as they were at sequence {question.Head.Sequence}");
+                progress.Done($"the KMS's records are accepted as they were at sequence {olderState.Head.Sequence}");
                 whenAccepted?.Invoke();
                 poll = new PollTimer(MaxWait, time);
                 retry = new PollTimer(MaxRetry, time);
@@ -97,7 +97,7 @@ internal static class KmsReturn
                 return;
             }
 
-            var needsAdmins = status.Obstacle is KmsObstacle.NotEnrolled or KmsObstacle.KeyMissing || report.Damaged is not null || question is not null;
+            var needsAdmins = status.Obstacle is KmsObstacle.NotEnrolled or KmsObstacle.KeyMissing || report.Damaged is not null || olderState is not null;
             if (poll.IsOver || (retry.IsOver && needsAdmins))
             {
                 throw status.IsServing

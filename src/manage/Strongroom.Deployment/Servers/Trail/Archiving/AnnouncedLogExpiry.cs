@@ -20,8 +20,8 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
         try
         {
             var refused = 0;
-            var all = await LogNotice.ListAsync(repository, cancel);
-            foreach (var ofLog in all.GroupBy(notice => (notice.Cluster, notice.Source)))
+            var notices = await LogNotice.ListAsync(repository, cancel);
+            foreach (var ofLog in notices.GroupBy(notice => (notice.Cluster, notice.Source)))
             {
                 LogNotice[] oldestFirst = [.. ofLog.OrderBy(notice => notice.Part, StringComparer.Ordinal)];
                 var isHandled = await TryExpireAsync(oldestFirst, isDryRun, cancel);
@@ -42,7 +42,7 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
         var (cluster, name, lastPart) = notices[^1];
         var logs = new LogRepository(repository, regionKey: [], cluster);
         var repositoryTime = await logs.ReadClockAsync(cancel);
-        var now = repositoryTime < time.GetUtcNow() ? repositoryTime : time.GetUtcNow();
+        var now = repositoryTime < time.GetUtcNow() ? repositoryTime : time.GetUtcNow(); // Both clocks must agree.
         var source = await ExpiringSource.ListAsync(logs, name, cancel);
         bool IsAnnounced(string part) => string.CompareOrdinal(part, lastPart) <= 0;
         var announced = await source.FindExpiredAsync((part, _) => IsAnnounced(part), cancel);

@@ -67,6 +67,7 @@ internal sealed class EndedAuditLogs(Layout layout)
         }
     }
 
+    /// <summary>Sends a log's folder, unless its newest file has expired or it would begin a new branch.</summary>
     internal static async Task SendAsync(LogRepository repository, string hsm, string folder, Func<DateTimeOffset, bool> isExpired, CancellationToken cancel)
     {
         var files = LocalLogs.ListAuditFiles(folder);
@@ -75,7 +76,7 @@ internal sealed class EndedAuditLogs(Layout layout)
             return;
         }
 
-        // Send only into the newest branch. A new branch could hide the log of a new HSM that has got the same id.
+        // A new branch could hide the log of a new HSM that has the same id.
         var newest = LogBranch.Newest(hsm, await repository.ListSourcesAsync(cancel));
         if (await LogBranch.ChooseAsync(repository, hsm, files.Select(file => file.Item1), cancel) == newest)
         {

@@ -7,16 +7,7 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
 {
     private readonly ILookup<string, LogPiece> _finished = pieces.ToLookup(piece => LogPiece.StemOf(piece.File));
     private readonly ILookup<string, string> _growing = growing.ToLookup(LogPiece.StemOf);
-    private readonly string[] _parts =
-    [
-        .. pieces
-            .Select(piece => piece.File)
-            .Concat(growing)
-            .Where(name => !LogPiece.IsCertificate(name))
-            .Select(LogPiece.StemOf)
-            .Distinct()
-            .Order(StringComparer.Ordinal),
-    ];
+    private readonly string[] _parts = ListParts(pieces.Select(piece => piece.File).Concat(growing));
 
     /// <summary>The dates and sizes of the finished records.</summary>
     public (DateTimeOffset End, long Bytes)[] Sizes =>
@@ -37,7 +28,7 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
         {
             if (!isOver(part, await FindEndAsync(part, cancel)))
             {
-                // DeleteAsync keeps the marks of the newest expired part.
+                // DeleteAsync keeps the marks of the newest expired part, so there may be nothing else to delete.
                 var areOnlyMarksLeft = expired is [var only] && FilesOf(only).All(name => name == MarksOf(only));
                 return areOnlyMarksLeft ? [] : expired;
             }
@@ -48,20 +39,21 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
         return expired;
     }
 
-    /// <summary>While later parts stay, the certificates and the newest expired marks stay too. They prove that the log was not cut off early.</summary>
+    /// <summary>Deletes the expired parts. If later parts remain, it keeps the certificates and the marks of the
+    /// newest expired part, which prove that the log was not cut off early.</summary>
     /// <param name="expired">A result of <see cref="FindExpiredAsync"/> that is not empty.</param>
     public async Task DeleteAsync(List<string> expired, CancellationToken cancel)
     {
-        for (var at = 0; at < expired.Count; at++)
+        for (var index = 0; index < expired.Count; index++)
         {
-            foreach (var name in FilesOf(expired[at]).Except([MarksOf(expired[at])]))
+            foreach (var name in FilesOf(expired[index]).Except([MarksOf(expired[index])]))
             {
                 await DeleteFileAsync(name, cancel);
             }
 
-            if (at > 0)
+            if (index > 0)
             {
-                await DeleteFileAsync(MarksOf(expired[at - 1]), cancel);
+                await DeleteFileAsync(MarksOf(expired[index - 1]), cancel);
             }
         }
 
@@ -76,6 +68,9 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
             await repository.DeleteSourceAsync(source, cancel);
         }
     }
+
+    private static string[] ListParts(IEnumerable<string> files) =>
+        [.. files.Where(name => !LogPiece.IsCertificate(name)).Select(LogPiece.StemOf).Distinct().Order(StringComparer.Ordinal)];
 
     private static string MarksOf(string part) => $"{part}.marks";
 
@@ -93,7 +88,8 @@ internal sealed class ExpiringSource(LogRepository repository, string source, Li
             return DateTimeOffset.MaxValue; // The first piece of a new log is on its way.
         }
 
-        return partPieces.Select(piece => piece.Written).Append(TrailPart.Parse(MarksOf(part))?.EndOfDay ?? DateTimeOffset.UnixEpoch).Max();
+        var endOfNamedDay = TrailPart.Parse(MarksOf(part))?.EndOfDay ?? DateTimeOffset.UnixEpoch;
+        return partPieces.Select(piece => piece.Written).Append(endOfNamedDay).Max();
     }
 
     private IEnumerable<string> FilesOf(string part) => _growing[part].Union(_finished[part].Select(one => one.File));

@@ -11,7 +11,8 @@ internal sealed class FormerLogs(Layout layout, Func<LogRepository[]> listReposi
     public FormerLogs(Layout layout)
         : this(layout, () => [.. DeploymentFile.Read(layout).Clusters.Select(cluster => LogRepository.Of(layout, cluster)).OfType<LogRepository>()]) { }
 
-    /// <summary>Copying starts at the second call that sees a change. At the first, the command may still be writing the new settings.</summary>
+    /// <summary>Copies the logs of each former repository that the previous call has seen too. The delay lets the
+    /// command finish writing the new settings.</summary>
     /// <exception cref="IOException">Some logs were not copied.</exception>
     public async Task CopyAsync(CancellationToken cancel)
     {

@@ -42,7 +42,6 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
     /// <summary>The last complete run before a part was deleted unsent, and the last time at which that was noticed. Otherwise null.</summary>
     public (DateTimeOffset Sent, DateTimeOffset Noticed)? Loss { get; private set; }
 
-    /// <summary>Whether the last run has failed.</summary>
     public bool IsFailing { get; private set; }
 
     /// <exception cref="IOException">The repository has failed. The next call tries again.</exception>
@@ -55,14 +54,14 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
         }
 
         // A log can be restored to an older state while this process runs. Only a new shipper notices that.
-        var end = files.LastOrDefault(file => file.Final > 0);
-        var wasPutBack = string.CompareOrdinal(end.Path, _end.Path) < 0 || (end.Path == _end.Path && end.Final < _end.Final);
+        var growing = files.LastOrDefault(file => file.Final > 0);
+        var wasPutBack = string.CompareOrdinal(growing.Path, _end.Path) < 0 || (growing.Path == _end.Path && growing.Final < _end.Final);
         if (wasPutBack)
         {
             _shipper = null;
         }
 
-        _end = end;
+        _end = growing;
         var shipper = TakeShipper();
         IsFailing = true; // Stays true if an exception escapes.
         try
@@ -107,19 +106,17 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
 
     // Verifies the repository's copies of the oldest parts, but not of the newest bytes. So a part is checked shortly
     // before its local copy is deleted, and a restart does not download the whole log.
-    private async Task ReadBackAsync(LogShipper shipper, IReadOnlyList<(string Path, long? Final)> files, long newestBytes, CancellationToken cancel)
+    private async Task ReadBackAsync(LogShipper shipper, IReadOnlyList<(string Path, long? Final)> files, long newestBytesToSkip, CancellationToken cancel)
     {
-        var completeParts = files
-            .Where(file => LogPiece.HasAllRecords(file.Path))
-            .Select(file => (Part: PartOf(file.Path), Bytes: LocalLogs.CountWritten(file.Path)))
-            .ToArray();
+        var recordFiles = files.Select(file => file.Path).Where(LogPiece.HasAllRecords);
+        var completeParts = recordFiles.Select(path => (Part: PartOf(path), Bytes: LocalLogs.CountWritten(path))).ToArray();
         _readBack.IntersectWith(completeParts.Select(entry => entry.Part));
-        var filesOf = files.ToLookup(file => PartOf(file.Path));
+        var filesByPart = files.ToLookup(file => PartOf(file.Path));
         var bytesLeft = completeParts.Sum(entry => entry.Bytes);
         var bytesRead = 0L;
         foreach (var (part, bytes) in completeParts)
         {
-            if (bytesLeft <= newestBytes || bytesRead >= MaxBytesReadBack)
+            if (bytesLeft <= newestBytesToSkip || bytesRead >= MaxBytesReadBack)
             {
                 return;
             }
@@ -134,14 +131,14 @@ internal sealed class LogArchive(LogRepository repository, string log, TimeProvi
 
         async Task<bool> IsStoredAsync(string part)
         {
-            var isGrowing = filesOf[part].Any(file => file.Final is not null);
+            var isGrowing = filesByPart[part].Any(file => file.Final is not null);
             if (isGrowing)
             {
                 return false;
             }
 
             // The large file is last, so that a wrong index does not make each run download it.
-            foreach (var (path, _) in filesOf[part].Reverse())
+            foreach (var (path, _) in filesByPart[part].Reverse())
             {
                 if (!await shipper.ReadBackAsync(path, cancel))
                 {

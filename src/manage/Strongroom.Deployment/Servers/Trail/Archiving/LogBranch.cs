@@ -12,6 +12,7 @@ internal readonly record struct LogBranch(string Log, int Number)
     /// <summary>The name of its folder.</summary>
     public string Source => Number == 1 ? Log : string.Create(CultureInfo.InvariantCulture, $"{Log}.{Number}");
 
+    /// <summary>Parses a folder's name, LOG or LOG.NUMBER. Any other name is the first branch of a log.</summary>
     public static LogBranch Parse(string source)
     {
         if (source.Split('.') is not [var log, var suffix] || suffix.StartsWith('0'))
@@ -34,7 +35,7 @@ internal readonly record struct LogBranch(string Log, int Number)
         var newest = Newest(log, sources);
         if (!sources.Contains(newest.Source))
         {
-            // The earlier branches keep their numbers when they are copied here.
+            // The log is not here yet. Continue the numbers of a former repository, whose branches will be copied here.
             newest = Newest(log, await LogTransfer.ListFormerSourcesAsync(repository, cancel));
         }
 

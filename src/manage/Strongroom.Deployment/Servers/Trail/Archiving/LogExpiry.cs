@@ -16,10 +16,11 @@ internal sealed class LogExpiry(LogRepository repository, Func<DateTimeOffset, T
         foreach (var name in await repository.ListSourcesAsync(cancel))
         {
             var source = await ExpiringSource.ListAsync(repository, name, cancel);
-            var limit = TrailLink.IsLogId(LogBranch.Parse(name).Log) ? trailAge : auditAge;
+            var retention = TrailLink.IsLogId(LogBranch.Parse(name).Log) ? trailAge : auditAge;
             var sizes = source.Sizes;
-            growth += LogForecast.GrowthOf(sizes, limit, sizes.Select(file => file.End).Append(now).Max());
-            if (limit is not { } age)
+            var latestTime = sizes.Select(file => file.End).Append(now).Max();
+            growth += LogForecast.GrowthOf(sizes, retention, latestTime);
+            if (retention is not { } age)
             {
                 continue;
             }

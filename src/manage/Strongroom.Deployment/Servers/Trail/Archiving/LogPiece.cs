@@ -27,12 +27,12 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
             ? new(file, offset, length, total) { Written = stored.Written }
             : null;
 
-    /// <summary>Returns the pieces that continue a file without a hole.</summary>
+    /// <summary>Returns the pieces that cover a file from this offset, in order, up to the first hole.</summary>
     public static IEnumerable<LogPiece> From(long offset, IEnumerable<LogPiece> pieces)
     {
         foreach (var piece in pieces.OrderBy(piece => piece.Offset).ThenByDescending(piece => piece.Length))
         {
-            var isEmptyFile = piece.Length + offset == 0;
+            var isEmptyFile = piece.Length + offset == 0; // Its only piece has no bytes.
             if (piece.Offset <= offset && (piece.Offset + piece.Length > offset || isEmptyFile))
             {
                 offset = piece.Offset + piece.Length;
@@ -44,7 +44,8 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
     /// <summary>Returns the length that the pieces have without a hole; null if the first piece is missing.</summary>
     public static long? EndOf(IEnumerable<LogPiece> pieces) => From(0, pieces).LastOrDefault() is { } last ? last.Offset + last.Length : null;
 
-    /// <summary>Returns the pieces of a file that never changes, in order. Null if some have not arrived.</summary>
+    /// <summary>Returns the pieces of a finished file in order, or null if some are missing. If the file is stored
+    /// in several lengths, the longest complete one counts.</summary>
     public static LogPiece[]? Whole(IEnumerable<LogPiece> pieces) =>
         pieces
             .OrderByDescending(piece => piece.Total)

@@ -77,6 +77,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
     public async Task<List<LogPiece>> ListPiecesAsync(string source, string growing, CancellationToken cancel) =>
         PiecesIn(await ListAsync($"{source}/{growing}", cancel)).FindAll(piece => piece.File == growing && piece.IsOfGrowingFile);
 
+    /// <summary>Creates a folder. Unless it is listed already, also adds the marker file that lists it.</summary>
     /// <param name="path">A log's folder name (source), or that name and a growing file's name.</param>
     public async Task AddFolderAsync(string[] path, bool isListed, CancellationToken cancel)
     {
@@ -86,7 +87,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
         }
 
         using var repository = Open(string.Join('/', path[..^1]));
-        if (!isListed) // Listings show a folder only through its empty marker file.
+        if (!isListed)
         {
             await repository.UploadAsync(path[^1] + FolderEnding, [], cancel);
         }
@@ -118,7 +119,8 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
     public async Task PutAsync(string source, LogPiece piece, byte[] content, CancellationToken cancel)
     {
         using var packed = new MemoryStream();
-        await using (var gzip = new GZipStream(packed, piece.Total > 0 ? CompressionLevel.NoCompression : CompressionLevel.Fastest, leaveOpen: true))
+        var compression = piece.Total > 0 ? CompressionLevel.NoCompression : CompressionLevel.Fastest;
+        await using (var gzip = new GZipStream(packed, compression, leaveOpen: true))
         {
             await gzip.WriteAsync(content, cancel);
         }
@@ -221,7 +223,7 @@ internal sealed class LogRepository(RegionRecord record, byte[] regionKey, strin
         }
         catch (DirectoryNotFoundException) when (Folders.HasRepository)
         {
-            return [];
+            return []; // The repository exists, but has no such logs yet.
         }
     }
 }

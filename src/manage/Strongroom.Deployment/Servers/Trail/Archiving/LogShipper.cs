@@ -31,7 +31,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
     /// <summary>Gets the name of each finished file that the repository lacks, before it is sent.</summary>
     public Action<string> NoteMissing { get; init; } = _ => { };
 
-    /// <param name="files">In the order that readers need. Final: the bytes that won't change; null: all.</param>
+    /// <param name="files">Sent in this order. Final is a growing file's stable length, and null if finished.</param>
     /// <param name="isExpired">Whether the repository may have deleted a file of this time because of its age.</param>
     public async Task RunAsync(IReadOnlyList<(string Path, long? Final)> files, Func<DateTimeOffset, bool> isExpired, CancellationToken cancel)
     {
@@ -40,9 +40,9 @@ internal sealed class LogShipper(LogRepository repository, string log)
             await ListAsync(files.Select(file => file.Path), cancel);
         }
 
-        foreach (var (path, final) in files.Where(file => NeedsSending(file.Path, isExpired)))
+        foreach (var (path, stableLength) in files.Where(file => NeedsSending(file.Path, isExpired)))
         {
-            await (final is { } end ? SendGrowingAsync(path, end, cancel) : SendFinishedAsync(path, cancel));
+            await (stableLength is { } end ? SendGrowingAsync(path, end, cancel) : SendFinishedAsync(path, cancel));
         }
 
         try
@@ -79,6 +79,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
             var stored = await repository.TryGetAsync(_source, piece, cancel);
             if (stored is null)
             {
+                // Repair the damaged piece. Prefer its copy under a former key, which may differ from the local file.
                 var original = await repository.TryGetWithAnyKeyAsync(_source, piece, cancel);
                 await repository.PutAsync(_source, piece, original ?? local, cancel);
                 stored = await repository.GetAsync(_source, piece, cancel);
@@ -94,7 +95,6 @@ internal sealed class LogShipper(LogRepository repository, string log)
         return true;
     }
 
-    /// <summary>Whether a local file was found to contradict the repository.</summary>
     public bool Differs(string path) => _differing.Contains(Path.GetFileName(path));
 
     private static string GrowingFormOf(string name) => name.EndsWith(".gz", StringComparison.Ordinal) ? name[..^".gz".Length] : name;
@@ -156,7 +156,8 @@ internal sealed class LogShipper(LogRepository repository, string log)
         _finished[name] = [.. pieces, .. await PutAsync(path, start: sentBytes ?? 0, end: total, total, cancel)];
     }
 
-    // The servers can rewrite the trail's files. The lines are a hash chain, so the last stored piece stands for all before it.
+    // Whether a compressed part of the trail differs from the lines that were sent while it grew, as the servers can
+    // rewrite it. The lines are a hash chain, so comparing the last stored piece is enough.
     private async Task<bool> ContradictsStoredLinesAsync(string path, CancellationToken cancel)
     {
         var growing = GrowingFormOf(Path.GetFileName(path));
@@ -180,11 +181,11 @@ internal sealed class LogShipper(LogRepository repository, string log)
         return !stored.AsSpan().SequenceEqual(local);
     }
 
-    private async Task SendGrowingAsync(string path, long final, CancellationToken cancel)
+    private async Task SendGrowingAsync(string path, long stableLength, CancellationToken cancel)
     {
         var name = Path.GetFileName(path);
         var isSentLengthUnknown = _growing.GetValueOrDefault(name) is null;
-        if (final > 0 && isSentLengthUnknown)
+        if (stableLength > 0 && isSentLengthUnknown)
         {
             await repository.AddFolderAsync([_source, name], isListed: _growing.ContainsKey(name), cancel);
             _growing[name] = LogPiece.EndOf(await repository.ListPiecesAsync(_source, name, cancel)) ?? 0;
@@ -195,7 +196,7 @@ internal sealed class LogShipper(LogRepository repository, string log)
             return;
         }
 
-        var end = Math.Min(final, LocalLogs.CountWritten(path));
+        var end = Math.Min(stableLength, LocalLogs.CountWritten(path));
         if (sent < end)
         {
             await PutAsync(path, sent, end, total: 0, cancel);
@@ -209,10 +210,11 @@ internal sealed class LogShipper(LogRepository repository, string log)
         await using var file = LocalLogs.OpenAt(path, start);
         do
         {
-            pieces.Add(new(Path.GetFileName(path), file.Position, (int)Math.Min(LogPiece.MaxLength, end - file.Position), total));
-            var content = new byte[pieces[^1].Length];
+            var content = new byte[Math.Min(LogPiece.MaxLength, end - file.Position)];
+            var piece = new LogPiece(Path.GetFileName(path), file.Position, content.Length, total);
             await file.ReadExactlyAsync(content, cancel);
-            await repository.PutAsync(_source, pieces[^1], content, cancel);
+            await repository.PutAsync(_source, piece, content, cancel);
+            pieces.Add(piece);
         } while (file.Position < end);
         return pieces;
     }

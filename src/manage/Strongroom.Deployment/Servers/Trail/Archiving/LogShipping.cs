@@ -61,27 +61,24 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
         return isExtraSpaceUsed || StoredParts is not [] || LogRepository.Of(layout, new TrailAnchoring(layout).Cluster) is null;
     }
 
-    /// <summary>Updates <see cref="Forecasts"/>.</summary>
     public void Forecast()
     {
         try
         {
-            var ofTrail = ForecastOf(TrailSubject, "the trail", () => TrailPart.In(_folders.Own).Select(part => part.File), TrailLimits);
-            var ofHsms =
+            var trailRisk = ForecastOf(TrailSubject, "the trail", () => TrailPart.In(_folders.Own).Select(part => part.File), TrailLimits);
+            var auditLogRisks =
                 from hsm in DeploymentFile.Read(layout).Hsms
                 where LocalLogs.HasAuditLog(layout, hsm)
-                select ForecastOf(
-                    hsm.Hsm,
-                    $"the audit log of {hsm.Hsm}",
-                    () => LocalLogs.ListAuditFiles(layout, hsm).Select(file => file.Item1),
-                    _retention.ReadAuditLimits(hsm)
-                );
-            _forecasts = [.. ofHsms.Prepend(ofTrail).OfType<ReportedFinding>()];
+                let limits = _retention.ReadAuditLimits(hsm)
+                select ForecastOf(hsm.Hsm, $"the audit log of {hsm.Hsm}", () => ListAuditPaths(hsm), limits);
+            _forecasts = [.. auditLogRisks.Prepend(trailRisk).OfType<ReportedFinding>()];
         }
         catch (FileNotFoundException)
         {
             // A file was compressed or thinned meanwhile. The last forecast stays until the next round.
         }
+
+        IEnumerable<string> ListAuditPaths(HsmRecord hsm) => LocalLogs.ListAuditFiles(layout, hsm).Select(file => file.Item1);
     }
 
     private async Task SendAuditLogAsync(HsmRecord hsm, DeployedCluster? cluster, CancellationToken cancel)
@@ -104,7 +101,7 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
         }
     }
 
-    // Returns null if there is no repository.
+    // Returns the cached archive, or a new one if the log or the repository has changed. Null without a repository.
     private LogArchive? Open(string subject, string log, DeployedCluster? cluster)
     {
         if (LogRepository.Of(layout, cluster) is not { } repository)
@@ -126,20 +123,14 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
         var archive = _archives.GetValueOrDefault(subject);
         if (archive is { IsFailing: false, Differing: { } file })
         {
-            return new(
-                FindingKind.TrailJobFailing.Code,
-                subject,
-                $"{file} differs from its copy in the backup repository, which stays unchanged. Verify {title}"
-            );
+            var mismatch = $"{file} differs from its copy in the backup repository, which stays unchanged. Verify {title}";
+            return new(FindingKind.TrailJobFailing.Code, subject, mismatch);
         }
 
         if (archive?.Loss is { } loss && time.GetUtcNow() - loss.Noticed < TimeSpan.FromDays(1))
         {
-            return new(
-                FindingKind.RecordsAtRisk.Code,
-                subject,
-                $"{title} has lost records after {loss.Sent:u}: their files were deleted before they reached the backup repository. A search of that log names the gap"
-            );
+            var lost = $"{title} has lost records after {loss.Sent:u}: their files were deleted before they reached the backup repository";
+            return new(FindingKind.RecordsAtRisk.Code, subject, $"{lost}. A search of that log names the gap");
         }
 
         if (archive is { IsFailing: false })
@@ -158,10 +149,7 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
             return null;
         }
 
-        return new(
-            FindingKind.RecordsAtRisk.Code,
-            subject,
-            $"{title} does not reach a backup repository. At the present rate, its size limit costs records {LogForecast.Describe(days)}"
-        );
+        var risk = $"{title} does not reach a backup repository. At the present rate, its size limit costs records {LogForecast.Describe(days)}";
+        return new(FindingKind.RecordsAtRisk.Code, subject, risk);
     }
 }

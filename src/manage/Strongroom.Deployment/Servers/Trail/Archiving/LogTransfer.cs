@@ -32,7 +32,7 @@ internal sealed class LogTransfer(LogRepository former, LogRepository present)
         var sources = await former.ListSourcesAsync(cancel);
         string? conflict = null;
 
-        // The newest branch is first, so that its machine never continues an earlier one.
+        // Copy each log's newest branch first, so that the machine that writes it never continues an earlier branch.
         var newestFirst = sources.Select(LogBranch.Parse).OrderByDescending(branch => branch.Number);
         foreach (var branches in newestFirst.GroupBy(branch => branch.Log))
         {
@@ -62,32 +62,32 @@ internal sealed class LogTransfer(LogRepository former, LogRepository present)
     private async Task CopySourceAsync(string source, CancellationToken cancel)
     {
         var (pieces, growing) = await former.ListFilesAsync(source, cancel);
-        var arrived = await present.ListFilesAsync(source, cancel);
-        await CopyPiecesAsync(source, pieces, arrived.Pieces, cancel);
+        var alreadyCopied = await present.ListFilesAsync(source, cancel);
+        await CopyPiecesAsync(source, pieces, alreadyCopied.Pieces, cancel);
 
         var finished = (await present.ListFilesAsync(source, cancel)).Pieces.ToLookup(piece => piece.File);
         bool IsWhole(string file) => LogPiece.Whole(finished[file]) is not null;
         var unfinished = growing.Where(file => !IsWhole(file) && !IsWhole($"{file}.gz"));
         foreach (var name in unfinished.Order(StringComparer.Ordinal))
         {
-            await present.AddFolderAsync([source, name], isListed: arrived.Growing.Contains(name), cancel);
+            await present.AddFolderAsync([source, name], isListed: alreadyCopied.Growing.Contains(name), cancel);
             await CopyPiecesAsync(source, await former.ListPiecesAsync(source, name, cancel), await present.ListPiecesAsync(source, name, cancel), cancel);
         }
     }
 
-    private async Task CopyPiecesAsync(string source, List<LogPiece> pieces, List<LogPiece> arrived, CancellationToken cancel)
+    private async Task CopyPiecesAsync(string source, List<LogPiece> pieces, List<LogPiece> alreadyCopied, CancellationToken cancel)
     {
-        var arrivedNames = arrived.Select(piece => piece.Name).ToHashSet();
+        var copiedNames = alreadyCopied.Select(piece => piece.Name).ToHashSet();
 
         // By their names, a part's lines come before its marks.
         foreach (var piece in pieces.OrderBy(next => next.File, StringComparer.Ordinal).ThenBy(next => next.Offset))
         {
-            if (arrivedNames.Contains(piece.Name) && await present.TryGetAsync(source, piece, cancel) is not null)
+            if (copiedNames.Contains(piece.Name) && await present.TryGetAsync(source, piece, cancel) is not null)
             {
                 continue;
             }
 
-            // A damaged original must not hold up the others. Readers name its gap.
+            // Skip a damaged original, so that the others are still copied. Readers report the gap.
             if (await former.TryGetAsync(source, piece, cancel) is { } content)
             {
                 await present.PutAsync(source, piece, content, cancel);

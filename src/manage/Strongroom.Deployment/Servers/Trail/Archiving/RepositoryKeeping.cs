@@ -31,7 +31,8 @@ internal sealed class RepositoryKeeping(Layout layout, TimeProvider time)
         _forecasts = [.. forecasts.OfType<ReportedFinding>()];
     }
 
-    // Whether this machine has counted that much time since the date. Jumps[0] is the start of its count.
+    // Whether this machine has itself counted that much time since the date. False until it has counted MinMachineAge.
+    // Jumps[0] is the start of its count.
     internal static bool HasPassed(TimeRecord? passed, DateTimeOffset date, TimeSpan age) =>
         passed is not null && passed.Counted - passed.Jumps[0].At >= MinMachineAge && passed.IsOver(date + age, age);
 

@@ -57,7 +57,7 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
             return;
         }
 
-        // After a power failure, the position must not be beyond the part's end.
+        // Flush the part first. Otherwise the saved position could be beyond its end after a power failure.
         Array.Find(TrailPart.In(folder), part => part.Name == position.Part.Name)?.Sync();
         files.WritePosition(position.Part.Name, position.Bytes, position.Ending);
         _saved = position;
@@ -77,7 +77,8 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
         if (_read is { } read && parts is [.., { Form: PartForm.Plain } newest] && !IsStillInLog(read, parts))
         {
             // The log was truncated or restored. Its new calls can be in any part of that day, so start there again.
-            _read = new(Array.Find(parts, part => part.Day >= read.Part.Day && part.Form <= PartForm.Compressed) ?? newest, 0);
+            var firstOfDay = Array.Find(parts, part => part.Day >= read.Part.Day && part.Form <= PartForm.Compressed);
+            _read = new Position(firstOfDay ?? newest, Bytes: 0);
         }
 
         foreach (var message in parts.Where(HasUnreadLines).SelectMany(ReadPart))
@@ -113,12 +114,13 @@ internal sealed class ForwardedTrail(string folder, string machine, ForwardingFi
             // A part that has lost its lines to the size limit or the retention can't be compared, so it passes.
             return read.Bytes == 0 || read.IsFinished || listed.Use(part => part.Form > PartForm.Compressed || HasEnding(part, read));
         }
-        catch (Exception cut) when (cut is InvalidDataException or EndOfStreamException)
+        catch (Exception truncated) when (truncated is InvalidDataException or EndOfStreamException)
         {
             return false;
         }
     }
 
+    // Whether the line that ends at the position still has the ending that was read there.
     private static bool HasEnding(TrailPart part, Position read)
     {
         var ending = new byte[(read.Ending.Length / 2) + 1]; // Ending is hexadecimal, and lacks the line feed.

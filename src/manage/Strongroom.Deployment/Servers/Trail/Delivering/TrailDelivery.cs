@@ -100,7 +100,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         var timer = new PollTimer(TimeSpan.FromMinutes(1));
         return Background.RepeatAfterPauseAsync(ShipEvery, TimeProvider.System, StepAsync, stop);
 
-        // A run lists all logs, so only a failure repeats it early.
+        // Runs once an hour, because it lists all logs. After a failure, it runs again at the next step.
         async Task StepAsync(CancellationToken cancel)
         {
             if (timer.IsOver || _jobs.Fails(Job))
@@ -168,21 +168,17 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         }
     }
 
+    private Task FetchAsync(CancellationToken stop) => Background.RepeatAfterPauseAsync(FetchEvery, TimeProvider.System, CacheOtherLogsAsync, stop);
+
     // Caches the other machines' logs in advance. That keeps commands quick, and gives each log more copies.
-    private Task FetchAsync(CancellationToken stop) =>
-        Background.RepeatAfterPauseAsync(
-            FetchEvery,
-            TimeProvider.System,
-            async cancel =>
-            {
-                if (DeploymentLogs.FindSigned(_folders.Own) is { Mark.Log: var own })
-                {
-                    await DeploymentLogs.TryFetchAsync(layout, own, cancel);
-                    await _jobs.TryAsync("deleting old copies of logs", _ => Task.Run(() => LogCopy.Expire(_folders.Copies, IsExpired), cancel), cancel);
-                }
-            },
-            stop
-        );
+    private async Task CacheOtherLogsAsync(CancellationToken cancel)
+    {
+        if (DeploymentLogs.FindSigned(_folders.Own) is { Mark.Log: var ownLog })
+        {
+            await DeploymentLogs.TryFetchAsync(layout, ownLog, cancel);
+            await _jobs.TryAsync("deleting old copies of logs", _ => Task.Run(() => LogCopy.Expire(_folders.Copies, IsExpired), cancel), cancel);
+        }
+    }
 
     private async Task ForwardAsync(CancellationToken stop)
     {

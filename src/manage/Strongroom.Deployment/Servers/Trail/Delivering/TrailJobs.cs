@@ -10,7 +10,6 @@ internal sealed class TrailJobs(ILogger log)
     // The last failure of each job that fails now.
     private readonly ConcurrentDictionary<string, ReportedFinding> _failures = [];
 
-    /// <summary>The jobs that fail now, each with its cause.</summary>
     public ReportedFinding[] Failures => [.. _failures.Values.OrderBy(failure => failure.Text, StringComparer.Ordinal)];
 
     public bool Fails(string job) => _failures.ContainsKey(job);

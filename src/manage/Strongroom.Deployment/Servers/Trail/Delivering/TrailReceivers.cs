@@ -18,23 +18,16 @@ internal sealed class TrailReceivers(Layout layout, ILogger log, TimeProvider ti
     {
         // The folder changes when the servers take over the log of an earlier release.
         var folder = new TrailFolders(layout).Own;
-        var wanted = DeploymentFile
-            .Read(layout)
-            .Hsms.SelectMany(hsm => ForwardingFiles.ReadReceivers(layout, hsm))
-            .DistinctBy(settings => settings.Name)
-            .Select(settings => (settings, folder))
-            .ToArray();
+        var receivers = DeploymentFile.Read(layout).Hsms.SelectMany(hsm => ForwardingFiles.ReadReceivers(layout, hsm));
+        var wanted = receivers.DistinctBy(settings => settings.Name).Select(settings => (settings, folder)).ToArray();
         await StopAsync(_running.Keys.Except(wanted));
         foreach (var (settings, _) in wanted.Except(_running.Keys))
         {
-            _running[(settings, folder)] = new(
-                settings.Name,
-                settings.Connect(("strongroom", InstalledPrograms.Version)),
-                new ForwardedTrail(folder, machine(), new(folder, settings.Name, settings.To), time),
-                log.ForwardingCalls,
-                TimeProvider.System
-            );
-            _running[(settings, folder)].Start();
+            var connection = settings.Connect(("strongroom", InstalledPrograms.Version));
+            var trail = new ForwardedTrail(folder, machine(), new ForwardingFiles(folder, settings.Name, settings.To), time);
+            var forwarder = new Forwarder(settings.Name, connection, trail, log.ForwardingCalls, TimeProvider.System);
+            _running[(settings, folder)] = forwarder;
+            forwarder.Start();
         }
     }
 

@@ -43,7 +43,7 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
     {
         var commands = new CommandEvents(layout);
         var marker = default(TrailMarker);
-        var lastMove = default(DateTimeOffset?);
+        var commandsMovedAt = default(DateTimeOffset?);
         await _jobs.RepeatAsync("signing the trail", Second / 2, cancel => StepAsync(isLast: false, cancel), stop);
         using var limit = new CancellationTokenSource(Second);
         await _jobs.TryAsync("signing the trail", cancel => StepAsync(isLast: true, cancel), limit.Token);
@@ -51,28 +51,29 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
 
         async Task StepAsync(bool isLast, CancellationToken cancel)
         {
-            // Opening the log creates its folder, which would bring back a deployment's folder that was just removed.
-            if (_folders.HasDeployment)
+            if (!_folders.HasDeployment)
             {
-                marker ??= new(calls.Open(), SignMarkAsync, TimeProvider.System)
-                {
-                    NoteCut = () => Volatile.Write(ref _cutUntil, Environment.TickCount64 + TimeSpan.MillisecondsPerDay),
-                    Writer = () => (control.Ask(ControlRequests.DescribeMachine).Name, new KmsFiles(layout).Read()?.Server ?? ""),
-                };
-                var mustStayClosed = Environment.TickCount64 < Volatile.Read(ref _closedUntil);
-                _isClosed = mustStayClosed || calls.Open().IsClosed;
-                if (_isClosed)
-                {
-                    await new TrailClosure(calls.Open(), marker, BoundaryEvent).RunAsync(mustStayClosed, cancel);
-                    return;
-                }
-
-                var now = time.GetUtcNow();
-                var since = lastMove ?? DeploymentLogs.FindSigned(_folders.Own)?.Signature!.Head.Time;
-                commands.MoveTo(calls, since ?? DateTimeOffset.MinValue, now);
-                lastMove = now;
-                await marker.RunAsync(isLast, cancel);
+                return; // Opening the log would create the folder of a deployment that was just removed.
             }
+
+            marker ??= new(calls.Open(), SignMarkAsync, TimeProvider.System)
+            {
+                NoteCut = () => Volatile.Write(ref _cutUntil, Environment.TickCount64 + TimeSpan.MillisecondsPerDay),
+                Writer = () => (control.Ask(ControlRequests.DescribeMachine).Name, new KmsFiles(layout).Read()?.Server ?? ""),
+            };
+            var mustStayClosed = Environment.TickCount64 < Volatile.Read(ref _closedUntil);
+            _isClosed = mustStayClosed || calls.Open().IsClosed;
+            if (_isClosed)
+            {
+                await new TrailClosure(calls.Open(), marker, BoundaryEvent).RunAsync(mustStayClosed, cancel);
+                return;
+            }
+
+            var now = time.GetUtcNow();
+            var since = commandsMovedAt ?? DeploymentLogs.FindSigned(_folders.Own)?.Signature!.Head.Time;
+            commands.MoveTo(calls, since ?? DateTimeOffset.MinValue, now);
+            commandsMovedAt = now;
+            await marker.RunAsync(isLast, cancel);
         }
     }
 

@@ -41,13 +41,8 @@ public sealed class ActivitySearch(string account, string firstAccount)
     private KeySelection? Key =>
         KeySelection.IsAlias(Target) || IsId(Target) || IsKeyArn(Target) ? new(Target) { KeysOfAlias = KeysOfAlias, Account = account } : null;
 
-    // Most other lines are rejected by their text, without being parsed. This works only for texts that JSON does not escape.
-    private string[] RequiredTexts =>
-        field ??= [
-            .. new[] { User.Split(':')[^1], KeysOfAlias.Count == 0 ? Target.Split(':', '/')[^1] : "", Operation, Request }.Where(text =>
-                text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '/')
-            ),
-        ];
+    // Texts that every matching line contains. They reject most other lines without parsing them.
+    private string[] RequiredTexts => field ??= ListRequiredTexts();
 
     /// <summary>The index finds callers, keys and requests by their whole names. A search for another text reads all events.</summary>
     public TrailSearch ToSearch()
@@ -86,6 +81,15 @@ public sealed class ActivitySearch(string account, string firstAccount)
         }
     }
 
+    private string[] ListRequiredTexts()
+    {
+        var endOfTarget = KeysOfAlias.Count == 0 ? Target.Split(':', '/')[^1] : "";
+        string[] texts = [User.Split(':')[^1], endOfTarget, Operation, Request];
+        return Array.FindAll(texts, text => text.All(IsNeverEscapedInJson));
+
+        static bool IsNeverEscapedInJson(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '/';
+    }
+
     private static bool IsId(string text) => Guid.TryParseExact(text, "D", out _) || (text.StartsWith("mrk-", StringComparison.Ordinal) && text.Length == 36);
 
     private static bool IsKeyArn(string text) => text.Split(':') is ["arn", _, "kms", ..] && IsId(LoggedCall.IdIn(text));
@@ -101,7 +105,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
             _ => $"{value}".Contains(text, StringComparison.OrdinalIgnoreCase),
         };
 
-    // Also finds the call that created the access key.
+    // Whether the call was signed with this access key, or has created it.
     private static bool HasAccessKey(JsonObject logged, string id) =>
         LoggedCaller.IsKeyId(id) && ($"{logged["userIdentity"]?["accessKeyId"]}" == id || ContainsText(logged["responseElements"], id));
 

@@ -8,7 +8,7 @@ namespace Strongroom.Deployment.Servers.Trail.Reading;
 /// <summary>Lists the audit logs in the backup repository, and those that this machine has kept of removed HSMs. It downloads a segment only when that is read.</summary>
 public static class ArchivedAuditLogs
 {
-    /// <summary>If a place can't be read, the archive says so.</summary>
+    /// <summary>Does not throw if a place can't be read, but sets <see cref="AuditArchive.Unreachable"/>.</summary>
     public static async Task<AuditArchive> ListAsync(Layout layout, string cluster, CancellationToken cancel)
     {
         var archive = new AuditArchive();

@@ -13,7 +13,7 @@ public static class AuditArchiveRelay
     // A segment is read into memory, so only one is read at a time.
     private static readonly SemaphoreSlim RelayLock = new(1);
 
-    /// <summary>If the control plane does not answer, the archive says so.</summary>
+    /// <summary>Lists the copies. If that fails, it sets <see cref="AuditArchive.Unreachable"/>.</summary>
     public static async Task<AuditArchive> AskAsync(IControlPlane control, string cluster, CancellationToken cancel)
     {
         AuditCopies listed;

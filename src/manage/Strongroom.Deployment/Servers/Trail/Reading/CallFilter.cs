@@ -44,7 +44,8 @@ public sealed record CallFilter
 
     public TrailSearch ToSearch()
     {
-        List<ulong[]> terms = [.. new[] { User, Operation, Request }.OfType<string>().Select(name => new[] { TrailTerms.Of(name) })];
+        string?[] names = [User, Operation, Request];
+        List<ulong[]> terms = [.. names.OfType<string>().Select(name => new[] { TrailTerms.Of(name) })];
         if (Key is not null)
         {
             terms.Add(Key.Terms);
@@ -78,6 +79,7 @@ public sealed record CallFilter
             || (User!.Split(':') is ["arn", var partition, "iam", "", var account, var role] && IsSessionOf(call, partition, account, role));
     }
 
+    // The role is "role/PATH/NAME". Its sessions are "assumed-role/NAME/SESSION", without the path.
     private static bool IsSessionOf(LoggedCall call, string partition, string account, string role) =>
         call.Caller.StartsWith($"arn:{partition}:sts::{account}:assumed-{role.Split('/')[0]}/{role.Split('/')[^1]}/", StringComparison.Ordinal);
 }

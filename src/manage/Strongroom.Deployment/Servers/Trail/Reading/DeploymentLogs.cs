@@ -84,9 +84,10 @@ public sealed class DeploymentLogs
     public static DateTimeOffset TimeOf(string line)
     {
         const string Member = "\"eventTime\":\"";
-        var at = line.IndexOf(Member, StringComparison.Ordinal);
-        var rest = line.AsSpan(at < 0 ? line.Length : at + Member.Length);
-        return DateTimeOffset.TryParse(rest[..Math.Max(0, rest.IndexOf('"'))], CultureInfo.InvariantCulture, out var time) ? time : DateTimeOffset.MinValue;
+        var memberStart = line.IndexOf(Member, StringComparison.Ordinal);
+        var fromValue = line.AsSpan(memberStart < 0 ? line.Length : memberStart + Member.Length);
+        var value = fromValue[..Math.Max(0, fromValue.IndexOf('"'))];
+        return DateTimeOffset.TryParse(value, CultureInfo.InvariantCulture, out var time) ? time : DateTimeOffset.MinValue;
     }
 
     /// <summary>Returns the newest events of all logs that match, oldest first.</summary>
@@ -128,7 +129,6 @@ public sealed class DeploymentLogs
         return HasOtherMachines && gap.Overlaps(since, until) ? [gap] : [];
     }
 
-    /// <summary>Verifies one of the <see cref="Logs"/>.</summary>
     public TrailVerdict Verify(TrailSource log, DateTimeOffset since, DateTimeOffset now, TimeSpan? retention = null)
     {
         var trust = new TrailTrust(_anchoring.Certificates.ReadTrusted())
@@ -150,8 +150,9 @@ public sealed class DeploymentLogs
         CancellationToken cancel
     )
     {
-        var listing = await TrailListing.FetchAsync(new(layout), () => store, FindOwn(layout), cancel);
-        return new(layout, new(layout), new(listing, cluster.Anchors, down: []) { Departures = cluster.Departures }, time);
+        var listing = await TrailListing.FetchAsync(new TrailFolders(layout), () => store, FindOwn(layout), cancel);
+        var ends = new TrailEnds(listing, cluster.Anchors, down: []) { Departures = cluster.Departures };
+        return new(layout, new TrailAnchoring(layout), ends, time);
     }
 
     /// <summary>Updates the cache of the other machines' logs, and keeps it within its size. Returns why that has failed, or null.</summary>
@@ -177,7 +178,7 @@ public sealed class DeploymentLogs
         }
         catch (InvalidDataException)
         {
-            return null; // The verification names the line.
+            return null; // A line of the marks is damaged. The verification reports which one.
         }
     }
 
@@ -192,6 +193,7 @@ public sealed class DeploymentLogs
 
     private DateTimeOffset ExpiredBefore(DateTimeOffset now, TimeSpan? retention) => now - (retention ?? Retention) + ExpiryTolerance;
 
+    // Returns the sequence number and chain value up to which the log must be complete. Null if none is required.
     private (ulong, AuditDigest)? FindAnchorToReach(TrailSource log, DateTimeOffset since)
     {
         var id = Listing.IdOf(log);

@@ -47,7 +47,7 @@ public sealed class KeyAliases(Layout layout)
                 request["Marker"] = marker;
             }
         }
-        catch (Exception silent) when (silent is KmsClientException or RefusalException or IOException)
+        catch (Exception failed) when (failed is KmsClientException or RefusalException or IOException)
         {
             // Keys are then named by their ids.
         }

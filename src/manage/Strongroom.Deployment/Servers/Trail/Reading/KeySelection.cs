@@ -33,7 +33,7 @@ public sealed record KeySelection(string Name)
         return new(isId || isArn || text.Length == 0 ? text : AsAlias(text));
     }
 
-    /// <summary>Only resources and the parameters that name keys count. A caller can write any text into an encryption context.</summary>
+    /// <summary>Whether the call is about this key. The encryption context is ignored, as callers choose it.</summary>
     public bool Takes(LoggedCall call)
     {
         var namesInCall = call.Keys.Append(call.NamedKey).Concat(call.OtherNames).Where(named => named.Length > 0);

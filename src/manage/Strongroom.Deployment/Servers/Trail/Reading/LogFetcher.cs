@@ -6,10 +6,7 @@ namespace Strongroom.Deployment.Servers.Trail.Reading;
 /// <summary>Copies a log from the backup repository to this machine. It downloads only what is new.</summary>
 internal sealed class LogFetcher(LogRepository store, string copies)
 {
-    /// <summary>
-    /// Whether to copy only the parts that still grow, and to complete them later. A growing part has thousands of pieces, so reading it from the store
-    /// each time would be slow.
-    /// </summary>
+    /// <summary>Whether to copy only growing parts, and complete them later. Their many pieces are slow to read.</summary>
     public bool IsCache { get; init; }
 
     /// <returns>The listing that the copy now agrees with.</returns>
@@ -18,7 +15,7 @@ internal sealed class LogFetcher(LogRepository store, string copies)
     {
         var copy = LogCopy.Create(copies, source);
         using var heldLock = await Task.Run(copy.TakeLock, cancel);
-        for (var attempts = 5; ; attempts--)
+        for (var attemptsLeft = 5; ; attemptsLeft--)
         {
             try
             {
@@ -27,9 +24,9 @@ internal sealed class LogFetcher(LogRepository store, string copies)
                 copy.DeleteEarlierForms();
                 return stored;
             }
-            catch (FileNotFoundException) when (attempts > 1)
+            catch (FileNotFoundException) when (attemptsLeft > 1)
             {
-                // The writer has replaced a file meanwhile.
+                // The writer has replaced a file meanwhile, so list again.
             }
         }
     }
@@ -39,11 +36,9 @@ internal sealed class LogFetcher(LogRepository store, string copies)
     private string[] ChooseFiles(ArchivedLog stored, LogCopy copy)
     {
         var lastExpiredPart = copy.FindLastExpired();
-        var partsToCache = stored
-            .Growing.Select(LogPiece.StemOf)
-            .Where(part => !stored.Finished.ContainsKey($"{part}.changes.gz"))
-            .Concat(copy.ListUnthinnedParts())
-            .ToHashSet();
+        bool IsThinned(string part) => stored.Finished.ContainsKey($"{part}.changes.gz");
+        var growingParts = stored.Growing.Select(LogPiece.StemOf).Where(part => !IsThinned(part));
+        var partsToCache = growingParts.Concat(copy.ListUnthinnedParts()).ToHashSet();
         return [.. stored.Finished.Keys.Concat(stored.Growing).Where(IsNeeded)];
 
         bool IsNeeded(string name)
@@ -78,18 +73,18 @@ internal sealed class LogFetcher(LogRepository store, string copies)
         // List again to notice a file that was replaced meanwhile. Listings are large, so do it only if the log grew.
         var hasGrown = growingPieces.Any(file => LogPiece.EndOf(file.Value) > copy.LengthOf(file.Key));
         var relisted = hasGrown ? await ArchivedLog.ListAsync(store, source, cancel) : stored;
-        var arrived = relisted.Finished.Keys.Except(stored.Finished.Keys).Select(LogPiece.StemOf);
-        if (arrived.Intersect(growingPieces.Keys.Select(LogPiece.StemOf)).FirstOrDefault() is { } finished)
+        var newlyFinished = relisted.Finished.Keys.Except(stored.Finished.Keys).Select(LogPiece.StemOf);
+        if (newlyFinished.Intersect(growingPieces.Keys.Select(LogPiece.StemOf)).FirstOrDefault() is { } finished)
         {
             throw new FileNotFoundException($"{source}/{finished} was replaced in the repository while it was listed. Try again.");
         }
 
         foreach (var name in needed.OrderBy(IsMarks).ThenBy(name => name, StringComparer.Ordinal))
         {
-            var added = growingPieces.GetValueOrDefault(name); // Null for a finished file.
-            if (added is not null || (IsMarks(name) && copy.Has(name)))
+            var growing = growingPieces.GetValueOrDefault(name); // Null for a finished file.
+            if (growing is not null || (IsMarks(name) && copy.Has(name)))
             {
-                await copy.AppendAsync(name, added ?? [.. stored.Finished[name]], DownloadAsync, cancel);
+                await copy.AppendAsync(name, growing ?? [.. stored.Finished[name]], DownloadAsync, cancel);
             }
             else if (!copy.Has(name))
             {

@@ -14,25 +14,23 @@ internal sealed class ReadAhead(LogPiece[] row, Func<LogPiece, Task<byte[]?>> do
 
     public async Task<byte[]?> GetAsync(LogPiece piece)
     {
-        if (!_indexes.TryGetValue(piece, out var at))
+        if (!_indexes.TryGetValue(piece, out var wanted))
         {
             return await download(piece);
         }
 
-        var step = at - (_lastIndex ?? at); // 1 or -1 while the reader walks through the pieces
-        _lastIndex = at;
-        if (!_fetched.ContainsKey(at))
+        var direction = wanted - (_lastIndex ?? wanted); // 1 or -1 while the reader walks through the pieces
+        _lastIndex = wanted;
+        if (!_fetched.ContainsKey(wanted))
         {
-            _fetched = Enumerable
-                .Range(0, Math.Abs(step) == 1 ? MaxPieces : 1)
-                .Select(ahead => at + (ahead * step))
-                .Where(index => index >= 0 && index < row.Length)
-                .ToDictionary(index => index, index => download(row[index]));
+            var count = Math.Abs(direction) == 1 ? MaxPieces : 1;
+            var indexes = Enumerable.Range(0, count).Select(ahead => wanted + (ahead * direction));
+            _fetched = indexes.Where(index => index >= 0 && index < row.Length).ToDictionary(index => index, index => download(row[index]));
 
             // A failure matters only if the reader asks for that piece.
             await Task.WhenAll(_fetched.Values.Cast<Task>()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        return await _fetched[at];
+        return await _fetched[wanted];
     }
 }

@@ -38,15 +38,14 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
     public WireTrailAnchor? AnchorOf(string id) => anchors?.Where(anchor => anchor.Log == id).Cast<WireTrailAnchor?>().FirstOrDefault();
 
     /// <param name="expiredBefore">The retention of earlier calls has ended.</param>
-    public IEnumerable<LogGap> FindGaps(DateTimeOffset expiredBefore) =>
-        listing
-            .Logs.Select(listing.IdOf)
-            .Union((anchors ?? []).Select(anchor => anchor.Log))
-            .Select(id => FindGap(id, expiredBefore))
-            .OfType<LogGap>()
-            .Concat(FindUnsigned());
+    public IEnumerable<LogGap> FindGaps(DateTimeOffset expiredBefore)
+    {
+        var anchoredIds = (anchors ?? []).Select(anchor => anchor.Log);
+        var logIds = listing.Logs.Select(listing.IdOf).Union(anchoredIds);
+        return logIds.Select(id => FindGap(id, expiredBefore)).OfType<LogGap>().Concat(FindUnsigned());
+    }
 
-    // Whether the log has fewer marks than its anchor. The own log may lack one: the cluster stores a signature first.
+    // Whether the log has fewer marks than its anchor. This machine's log may lack one, because the anchor comes first.
     public bool IsBehind(WireTrailAnchor anchor)
     {
         var marks = NewestOf(anchor.Log)?.Signature!.Head.Sequence ?? 0;
@@ -57,17 +56,14 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
     private static string CallsTo(string machine) => $"The calls to the servers of the machine {Printable.Text(machine)}";
 
     // A machine that fails before its first signature has neither an anchor nor a log in the repository.
-    private IEnumerable<LogGap> FindUnsigned() =>
-        from machine in OtherMachines
-        where anchors is not null && machine.Hsms.Intersect(down).Any() && !machine.Hsms.Intersect(anchors.Select(anchor => anchor.Hsm)).Any()
-        select LogGap.Of(
-            log: "",
-            GapCause.UnknownEnd,
-            CallsTo(machine.Name),
-            since: null,
-            until: null,
-            "it has signed none, and does not serve. Run `strongroom status`"
-        );
+    private IEnumerable<LogGap> FindUnsigned()
+    {
+        const string Reason = "it has signed none, and does not serve. Run `strongroom status`";
+        return from machine in OtherMachines
+            where anchors is not null && machine.Hsms.Intersect(down).Any()
+            where !anchors!.Any(anchor => machine.Hsms.Contains(anchor.Hsm))
+            select LogGap.Of(log: "", GapCause.UnknownEnd, CallsTo(machine.Name), since: null, until: null, Reason);
+    }
 
     private LogGap? FindGap(string id, DateTimeOffset expiredBefore)
     {
@@ -96,7 +92,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
 
         var until = FindLatestCall(id, end);
 
-        // A log without an anchor also counts as left: a restored cluster has none for logs newer than its backup.
+        // Without an anchor, the machine counts as gone too: a restored cluster has none for logs newer than its backup.
         var hasLeft = anchors is not null && anchor is not { IsMember: true };
         var isExpired = (until ?? end) < expiredBefore;
         if (!hasLeft || isExpired || TrailClosure.IsClosed(listing.BranchesOf(id)[^1]))

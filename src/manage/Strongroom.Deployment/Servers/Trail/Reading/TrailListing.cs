@@ -44,7 +44,6 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
         return listing;
     }
 
-    /// <summary>Returns the id of one of the <see cref="Logs"/>.</summary>
     public string IdOf(TrailSource log) => BranchOf(log.Folder).Log;
 
     /// <summary>Returns the branches of a log, oldest first.</summary>
@@ -85,7 +84,7 @@ internal sealed class TrailListing(TrailFolders folders, string? own)
         }
     }
 
-    // A full disk or one damaged piece must not hide the finished parts and the other logs.
+    // Returns null after a failure, because a full disk or one damaged piece must not hide the other parts and logs.
     private async Task<ArchivedLog?> TryCacheAsync(LogRepository store, string source, CancellationToken cancel)
     {
         try

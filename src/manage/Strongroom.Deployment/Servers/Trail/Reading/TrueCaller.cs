@@ -21,10 +21,10 @@ public sealed record TrueCaller(string Arn, string AssumedBy)
     public string NameFor(string account) => Join(arn => ShortName(arn, account));
 
     /// <summary>Whether the text is a short name of the caller, of the session, or of the user who assumed the role.</summary>
-    public bool IsNamed(string text, string account) =>
-        new[] { account, "" }
-            .SelectMany(assumed => new[] { NameFor(assumed), ShortName(Arn, assumed), ShortName(AssumedBy, assumed) })
-            .Contains(text, StringComparer.OrdinalIgnoreCase);
+    public bool IsNamed(string text, string account) => ListNames(account).Concat(ListNames(account: "")).Contains(text, StringComparer.OrdinalIgnoreCase);
+
+    // With an empty account, the names contain every account.
+    private string[] ListNames(string account) => [NameFor(account), ShortName(Arn, account), ShortName(AssumedBy, account)];
 
     private static string ShortName(string arn, string account) =>
         arn.Split(':') is ["arn", _, _, _, var owner, ..] && owner != account ? $"{LoggedCall.NameIn(arn)} of {owner}" : LoggedCall.NameIn(arn);

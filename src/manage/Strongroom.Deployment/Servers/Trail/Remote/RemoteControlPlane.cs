@@ -29,7 +29,7 @@ public sealed class RemoteControlPlane : IControlPlane, IDisposable
         _reader = reader;
     }
 
-    /// <summary>For each answer so far, the detail of the event that an HSM has logged unless the answer was changed.</summary>
+    /// <summary>For each answer so far, the text that an HSM must have logged, unless the answer was altered.</summary>
     public List<string> Receipts { get; } = [];
 
     public async Task<TOutput> AskAsync<TInput, TOutput>(ControlRequest<TInput, TOutput> request, TInput input, CancellationToken cancel)
