@@ -47,7 +47,7 @@ internal static class PasswordEncryption
                 return [.. ((KeyParameter)derived.Parameters).GetKey(), .. derived.GetIV()];
             });
 
-        // The older schemes derive the key and the IV from the passphrase, a salt and a number of iterations.
+        // The older schemes derive key and IV from a salt, an iteration count and a form (encoding) of the passphrase.
         byte[]? Salted(FileCipher cipher, Func<Func<byte[], byte[]?>, byte[]?> tryForms, Func<byte[], byte[], int, byte[]> derive)
         {
             var fields = algorithm.ReadSequence();
@@ -58,6 +58,7 @@ internal static class PasswordEncryption
         }
     }
 
+    // RFC 8018 6.2. Returns null if the passphrase is wrong.
     private static byte[]? Pbes2(AsnReader fields, byte[] data, FilePassphrase passphrase)
     {
         var derivation = KeyDerivation.Read(fields.ReadSequence(), passphrase);
@@ -72,6 +73,6 @@ internal static class PasswordEncryption
 
         var iv = scheme.ReadOctetString();
         byte[]? DecryptWith(byte[] key) => cipher.Decrypt(key, iv, data);
-        return passphrase.TryUtf8(form => Wiping(derivation.Derive(form, cipher.KeySize), DecryptWith));
+        return passphrase.TryUtf8(encodedPassphrase => Wiping(derivation.Derive(encodedPassphrase, cipher.KeySize), DecryptWith));
     }
 }

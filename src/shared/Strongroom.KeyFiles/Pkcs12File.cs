@@ -35,10 +35,10 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
             }
 
             IsVerified = hasMac;
-            var list = Open(safes);
-            while (list.HasData)
+            var safeList = Open(safes);
+            while (safeList.HasData)
             {
-                safe = ReadContent(list.ReadSequence());
+                safe = ReadContent(safeList.ReadSequence());
                 var bags = Open(safe);
                 while (bags.HasData)
                 {
@@ -92,6 +92,7 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
         return fields.ReadObjectIdentifier() == "1.2.840.113549.1.9.22.1" ? fields.ReadSequence(Content).ReadOctetString() : null;
     }
 
+    // Returns the plaintext of a ContentInfo, which may be encrypted. The caller must clear it.
     private byte[] ReadContent(AsnReader info)
     {
         var type = info.ReadObjectIdentifier();
@@ -117,26 +118,27 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
         var algorithm = digest.ReadSequence();
         var expected = digest.ReadOctetString();
         string hash;
-        var peeked = algorithm.Clone();
-        if (peeked.ReadObjectIdentifier() == Pbmac1)
+        var algorithmCopy = algorithm.Clone();
+        if (algorithmCopy.ReadObjectIdentifier() == Pbmac1)
         {
             // RFC 9579. OpenSSL takes the passphrase in UTF-8, and other tools in UTF-16.
-            var parameters = peeked.ReadSequence();
+            var parameters = algorithmCopy.ReadSequence();
             var derivation = KeyDerivation.Read(parameters.ReadSequence(), passphrase);
             hash = KeyDerivation.HashOf(parameters.ReadSequence());
             return (passphrase.TryUtf8(VerifyDerived) ?? passphrase.TryPkcs12(VerifyDerived)) is not null;
 
-            byte[]? VerifyDerived(byte[] form) => Verify(derivation.Derive(form, derivation.KeySize ?? 32));
+            byte[]? VerifyDerived(byte[] encoded) => Verify(derivation.Derive(encoded, derivation.KeySize ?? 32));
         }
 
         hash = KeyDerivation.HashOf(algorithm);
         var salt = fields.ReadOctetString();
         var iterations = passphrase.Allow(fields.HasData ? fields.ReadInteger() : 1);
         var hashFunction = DigestUtilities.GetDigest(hash);
-        byte[] DeriveKey(byte[] form) => KeyDerivation.Run(new Pkcs12ParametersGenerator(hashFunction), form, salt, iterations, hashFunction.GetDigestSize());
-        return passphrase.TryPkcs12(form => Verify(DeriveKey(form))) is not null;
+        byte[] DeriveKey(byte[] encoded) =>
+            KeyDerivation.Run(new Pkcs12ParametersGenerator(hashFunction), encoded, salt, iterations, hashFunction.GetDigestSize());
+        return passphrase.TryPkcs12(encoded => Verify(DeriveKey(encoded))) is not null;
 
-        // The Try methods take null for a wrong passphrase, and any other result for success.
+        // Returns null for a wrong key, which makes TryUtf8 and TryPkcs12 try the passphrase's next encoding.
         byte[]? Verify(byte[] key) =>
             CryptographicOperations.FixedTimeEquals(MacUtilities.CalculateMac($"HMAC-{hash}", new KeyParameter(key), safes), expected) ? expected : null;
     }

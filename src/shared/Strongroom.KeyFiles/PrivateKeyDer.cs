@@ -37,8 +37,9 @@ internal static class PrivateKeyDer
         };
     }
 
-    // The last field can be the public key. Its tag is 0x81 (RFC 8410 7), or 0xA1 around a BIT STRING (3) in files of the library ring.
-    // Without a public key, the last field is the secret (4) or the attributes (0xA0). 0xA0 around a BIT STRING is a damaged 0xA1.
+    // Reads the secret, and compares it with the public key if the last PKCS#8 field has one. That field's tag is:
+    // - with a public key: 0x81 (RFC 8410 7), or 0xA1 around a BIT STRING (3) in files of the library ring;
+    // - without: 4 (the secret) or 0xA0 (attributes). But 0xA0 around a BIT STRING is a damaged 0xA1.
     private static FileKey Curve25519(string label, bool isEdwards, ReadOnlyMemory<byte> der, ReadOnlySpan<byte> lastField)
     {
         var isOctetString = der.Span is [4, ..];
@@ -55,11 +56,12 @@ internal static class PrivateKeyDer
 
     private static FileKey Rsa(string label, ReadOnlyMemory<byte> der)
     {
-        // Checking the primes of a huge key would take minutes.
-        var fields = DerFormats.Fields(der); // A key with two primes has 9 fields.
-        if (fields.Count > 9 || fields.Exists(number => number.Length > (FileKey.MaxRsaBits / 8) + 8))
+        var fields = DerFormats.Fields(der);
+        var hasExtraPrimes = fields.Count > 9; // A key with two primes has 9 fields.
+        // The size is limited before the import, because checking the primes of a huge key would take minutes.
+        if (hasExtraPrimes || fields.Exists(number => number.Length > (FileKey.MaxRsaBits / 8) + 8))
         {
-            var limit = fields.Count > 9 ? "two primes" : $"{FileKey.MaxRsaBits} bits";
+            var limit = hasExtraPrimes ? "two primes" : $"{FileKey.MaxRsaBits} bits";
             throw new KeyFileException($"its RSA key has more than {limit}, which the HSM does not support");
         }
 
@@ -68,7 +70,7 @@ internal static class PrivateKeyDer
         return FileKey.Of(label, key);
     }
 
-    // .NET's own import refuses compressed points, and secrets without their leading zeros.
+    // Parses SEC1 here, because .NET refuses compressed points, and secrets without their leading zeros.
     private static FileKey Ec(string label, ReadOnlyMemory<byte> der, ReadOnlyMemory<byte> parameters)
     {
         var fields = DerFormats.Fields(der); // version, secret, optional curve (0xA0), optional public key (0xA1)
@@ -119,8 +121,8 @@ internal static class PrivateKeyDer
 
         bool HasNumbersOf(string candidate)
         {
-            using var example = ECDsa.Create(ECCurve.CreateFromValue(candidate));
-            var curve = example.ExportExplicitParameters(includePrivateParameters: false).Curve;
+            using var sampleKey = ECDsa.Create(ECCurve.CreateFromValue(candidate));
+            var curve = sampleKey.ExportExplicitParameters(includePrivateParameters: false).Curve;
             return Array.TrueForAll([curve.Prime, curve.Order, curve.G.X], number => parameters.Span.IndexOf(number) >= 0);
         }
     }

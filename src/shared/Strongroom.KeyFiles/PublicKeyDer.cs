@@ -35,7 +35,7 @@ public static class PublicKeyDer
         }
     }
 
-    /// <summary>The values have the encoding in which the HSM stores them, unless the point is compressed.</summary>
+    /// <summary>Converts the key to attributes, encoded as the HSM stores them, except for compressed points.</summary>
     internal static WireAttribute[] AttributesOf(byte[] info)
     {
         var (algorithm, parameters, key) = Split(info);

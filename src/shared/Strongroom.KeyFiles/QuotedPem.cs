@@ -77,23 +77,24 @@ internal static class QuotedPem
                 continue;
             }
 
-            var (letter, length) = ReadLetter(block[read..]);
-            block[written++] = letter;
+            var (character, length) = ReadLetter(block[read..]);
+            block[written++] = character;
             read += length;
         }
 
         block[written..].Fill('\n'); // The block has become shorter.
     }
 
-    private static (char Letter, int Length) ReadLetter(ReadOnlySpan<char> text)
+    // Returns the first character after unescaping, and the length of its spelling in the text.
+    private static (char Character, int Length) ReadLetter(ReadOnlySpan<char> text)
     {
         // A string within another string has two backslashes.
-        var extra = text is ['\\', '\\', ..] ? 1 : 0;
+        var extraBackslash = text is ['\\', '\\', ..] ? 1 : 0;
         foreach (var (escape, meaning) in Escapes)
         {
-            if (text[extra..].StartsWith(escape, StringComparison.OrdinalIgnoreCase))
+            if (text[extraBackslash..].StartsWith(escape, StringComparison.OrdinalIgnoreCase))
             {
-                return (meaning, extra + escape.Length);
+                return (meaning, extraBackslash + escape.Length);
             }
         }
 

@@ -77,6 +77,7 @@ internal static class SshKeyFile
         int Number(string name) => int.Parse(Header(name) ?? "1", CultureInfo.InvariantCulture);
     }
 
+    // Reads a field that begins with its length in 4 bytes, and advances `rest` past it.
     private static ReadOnlyMemory<byte> TakeField(ref ReadOnlyMemory<byte> rest)
     {
         var taken = rest.Slice(4, BinaryPrimitives.ReadInt32BigEndian(rest.Span));
@@ -96,7 +97,7 @@ internal static class SshKeyFile
             throw new CryptographicException("it is too long for an SSH key");
         }
 
-        PrivateKeyFile? OpenWith(char[] form) => form is [] ? null : Open(text, new(form));
+        PrivateKeyFile? OpenWith(char[] secret) => secret is [] ? null : Open(text, new string(secret));
         using var file = passphrase is null ? Open(text, passphrase: null) : passphrase.TryText(OpenWith);
         return file?.Key switch
         {

@@ -12,16 +12,16 @@ public sealed class Latencies(Buckets buckets)
     /// <param name="began">When the operation started, from <see cref="Stopwatch.GetTimestamp"/>.</param>
     public void Observe(long began)
     {
-        var took = Stopwatch.GetTimestamp() - began;
+        var elapsed = Stopwatch.GetTimestamp() - began;
         var ticks = buckets.Ticks;
         var bucket = 0;
-        while (bucket < ticks.Length && took > ticks[bucket])
+        while (bucket < ticks.Length && elapsed > ticks[bucket])
         {
             bucket++;
         }
 
         Interlocked.Increment(ref _counts[bucket]);
-        Interlocked.Add(ref _sum, took);
+        Interlocked.Add(ref _sum, elapsed);
     }
 
     public Histogram Read(string name, string labels)

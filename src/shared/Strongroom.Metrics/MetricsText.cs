@@ -32,8 +32,7 @@ public static class MetricsText
         return text.ToString();
     }
 
-    private static void Head(StringBuilder text, string name, string help, string type) =>
-        text.Append("# HELP ").Append(name).Append(' ').Append(help).Append("\n# TYPE ").Append(name).Append(' ').Append(type).Append('\n');
+    private static void Head(StringBuilder text, string name, string help, string type) => text.Append($"# HELP {name} {help}\n# TYPE {name} {type}\n");
 
     // Buckets in Prometheus are cumulative: each one counts all values up to its bound, and the last one counts all values.
     private static void Render(StringBuilder text, Histogram histogram)

@@ -60,11 +60,11 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         MemberConnection? member = null;
         var restart = new CancellationTokenSource();
         _restart = restart;
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, restart.Token);
+        using var streamEnd = CancellationTokenSource.CreateLinkedTokenSource(stop, restart.Token);
         try
         {
-            var start = await FindStartAsync(end.Token);
-            (member, var stream) = store.Etcd.Watch(end.Token);
+            var start = await FindStartAsync(streamEnd.Token);
+            (member, var stream) = store.Etcd.Watch(streamEnd.Token);
             using (stream)
             {
                 var range = new WatchCreateRequest
@@ -74,8 +74,8 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
                     StartRevision = start.Value,
                     Fragment = true,
                 };
-                await stream.RequestStream.SendAsync(new() { CreateRequest = range }, end.Token);
-                if (await ReadAsync(member, stream.ResponseStream, end.Token))
+                await stream.RequestStream.SendAsync(new() { CreateRequest = range }, streamEnd.Token);
+                if (await ReadAsync(member, stream.ResponseStream, streamEnd.Token))
                 {
                     return true;
                 }
@@ -92,28 +92,28 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         return false;
     }
 
-    // If there is no new commit, the stream starts after everything that other users of etcd have written. Their revisions may have been
-    // compacted, but this store has missed nothing.
-    // If there is a new commit, the stream starts with the last commit that was received. Then etcd reports whether it has compacted up to there. If the stream
-    // started with the next commit, etcd might leave out deletions (etcd-io/etcd#19179).
-    private async Task<Revision> FindStartAsync(CancellationToken end)
+    // Returns the revision at which a new stream starts.
+    private async Task<Revision> FindStartAsync(CancellationToken cancel)
     {
-        var newest = await store.ReadNewestAsync(end);
+        var newest = await store.ReadNewestAsync(cancel);
         var last = received.Received;
         if (newest.Commit > last)
         {
+            // Repeat the last received commit, so that etcd reports whether it has compacted up to there.
+            // From the next commit, etcd might leave out deletions (etcd-io/etcd#19179).
             return new(Math.Max(last.Value, 1)); // For etcd, 0 would mean "from now on".
         }
+        // This store has missed nothing. Skip the revisions of etcd's other users, which may have been compacted.
         received.Reach(newest.ReadAt);
         return new(newest.ReadAt.Value + 1);
     }
 
     // Returns true if etcd has compacted the next commits, and false if another stream must take over.
-    private async Task<bool> ReadAsync(MemberConnection member, IAsyncStreamReader<WatchResponse> stream, CancellationToken end)
+    private async Task<bool> ReadAsync(MemberConnection member, IAsyncStreamReader<WatchResponse> stream, CancellationToken cancel)
     {
         // etcd divides a long answer into fragments. A fragment can end in the middle of a commit.
         var commit = new List<Event>();
-        while (await stream.MoveNext(end))
+        while (await stream.MoveNext(cancel))
         {
             _pause = FirstPause;
             var answer = stream.Current;
@@ -141,7 +141,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
             {
                 return false; // Reads wait for this stream, so it must not be slower than the member that answers them.
             }
-            await received.ForRoomAsync(end);
+            await received.ForRoomAsync(cancel);
         }
         return false;
     }
@@ -157,7 +157,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
 
     private StoreChange ToStoreChange(Event change, Revision revision)
     {
-        ReadOnlyMemory<byte>? value = change.Type == Event.Types.Type.Put ? change.Kv.Value.Memory : default(ReadOnlyMemory<byte>?);
+        var value = change.Type == Event.Types.Type.Put ? change.Kv.Value.Memory : default(ReadOnlyMemory<byte>?);
         return new(store.Keys.Path(change.Kv), value, revision);
     }
 }

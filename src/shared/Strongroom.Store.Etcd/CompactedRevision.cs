@@ -2,10 +2,7 @@ using Grpc.Core;
 
 namespace Strongroom.Store.Etcd;
 
-/// <summary>
-/// Finds the revision up to which etcd has compacted its history. etcd does not report this revision, but it refuses to read at older
-/// revisions. So this class finds it with a binary search.
-/// </summary>
+/// <summary>Finds how far etcd has compacted its history. etcd only shows that by refusing older reads.</summary>
 internal sealed class CompactedRevision(EtcdStore store)
 {
     // The oldest readable revision that the last search found. It only grows, so any thread may store its result.

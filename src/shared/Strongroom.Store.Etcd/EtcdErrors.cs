@@ -57,9 +57,9 @@ internal static class EtcdErrors
         {
             causes.Add(cause);
         }
-        if (causes.OfType<StoreAwayException>().FirstOrDefault() is { } unreadable)
+        if (causes.OfType<StoreAwayException>().FirstOrDefault() is { } unreadableFile)
         {
-            return new(unreadable.Message, DidNothing: true, Lasts: true);
+            return new(unreadableFile.Message, DidNothing: true, Lasts: true);
         }
 
         if (causes.OfType<AuthenticationException>().LastOrDefault() is { } untrusted)
@@ -72,10 +72,10 @@ internal static class EtcdErrors
         {
             return new($"it ended the connection at once, as it does when it refuses the certificate {location.Certificate}", DidNothing: true, Lasts: true);
         }
-        var unconnected = causes
+        var neverConnected = causes
             .OfType<HttpRequestException>()
             .Any(cause => cause.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError);
-        var didNothing = unconnected || IsOfLearner(failed) || failed.Status.Detail == "etcdserver: no leader";
+        var didNothing = neverConnected || IsOfLearner(failed) || failed.Status.Detail == "etcdserver: no leader";
         return new(causes.Count > 0 ? causes[^1].Message : failed.Status.Detail, didNothing, Lasts: false);
     }
 

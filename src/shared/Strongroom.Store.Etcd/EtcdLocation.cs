@@ -32,31 +32,31 @@ internal sealed record EtcdLocation(IReadOnlyList<string> Members, string Name, 
         var hasValidLetters = name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.');
         if (name.Length is 0 or > MaxNameLength || !hasValidLetters)
         {
-            throw Wrong($"the name behind the addresses takes 1 to {MaxNameLength} letters, digits, '-', '_' and '.'");
+            throw Invalid($"the name behind the addresses takes 1 to {MaxNameLength} letters, digits, '-', '_' and '.'");
         }
         var members = address[..slash].Split(',');
         if (members.FirstOrDefault(member => !IsAddress(member)) is { } wrong)
         {
-            throw Wrong($"'{wrong}' is not HOST:PORT");
+            throw Invalid($"'{wrong}' is not HOST:PORT");
         }
         var parameters = queryStart < 0 ? [] : location[(queryStart + 1)..].Split('&');
         var files = parameters.Select(parameter => parameter.Split('=', 2)).ToList(); // each is a name and a path
         if (files.FirstOrDefault(file => file[0] is not ("ca" or "cert" or "key")) is { } unknown)
         {
-            throw Wrong($"'{unknown[0]}' is not known; there are ca, cert and key");
+            throw Invalid($"'{unknown[0]}' is not known; there are ca, cert and key");
         }
-        return new(members, name, File("ca"), File("cert"), File("key"));
+        return new(members, name, FindPath("ca"), FindPath("cert"), FindPath("key"));
 
-        string File(string field) =>
+        string FindPath(string field) =>
             files.Where(file => file[0] == field && file.Length == 2).Select(file => Uri.UnescapeDataString(file[1])).ToList() switch
             {
                 [var path] when Path.IsPathFullyQualified(path) => path,
-                [var path] => throw Wrong($"{field} must be the whole path of a file, not '{path}'"),
-                [] => throw Wrong($"{field} is missing; etcd is used only over TLS with client certificates"),
-                _ => throw Wrong($"{field} occurs twice"),
+                [var path] => throw Invalid($"{field} must be the whole path of a file, not '{path}'"),
+                [] => throw Invalid($"{field} is missing; etcd is used only over TLS with client certificates"),
+                _ => throw Invalid($"{field} occurs twice"),
             };
 
-        StoreException Wrong(string what) => new($"the store {location}: {what}. The form is: {Form}");
+        StoreException Invalid(string what) => new($"the store {location}: {what}. The form is: {Form}");
     }
 
     /// <summary>The location without the files, for messages.</summary>

@@ -46,7 +46,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     public async Task<T> ReadFirstAsync<T>(Call<T> call, CancellationToken cancel)
         where T : class, IAnswer
     {
-        // Slow look-ups then run at the same time.
+        // Resolve all names in parallel, so that slow look-ups don't add up.
         foreach (var member in _ring.All)
         {
             Outgoing.BeginLookUp(member.Host);
@@ -108,13 +108,13 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
         _ring.Dispose();
     }
 
-    // Asks the members in turn. Returns null if the request must not be repeated, and its outcome is unknown.
-    // Otherwise the next member is asked if one is unreachable, silent or outdated.
-    private async Task<T?> AskAsync<T>(Call<T> call, bool mayRepeat, TimeSpan within, CancellationToken cancel)
+    // Sends the request to one member after another, while they are unreachable, silent or outdated.
+    // Returns null if the request must not be repeated and its outcome is unknown.
+    private async Task<T?> AskAsync<T>(Call<T> call, bool mayRepeat, TimeSpan limitPerMember, CancellationToken cancel)
         where T : class, IAnswer
     {
         var began = clock.GetTimestamp();
-        using var wait = new AnswerDeadline(MaxWait, clock, cancel);
+        using var totalDeadline = new AnswerDeadline(MaxWait, clock, cancel);
         var failures = new Dictionary<string, MemberFailure>(StringComparer.Ordinal);
         var staleAnswers = 0;
         for (var attempt = 1; ; attempt++)
@@ -123,7 +123,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
             var memberCount = _ring.Count;
             var knownRevision = LastSeen.Revision;
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-            deadline.CancelAfter(within);
+            deadline.CancelAfter(limitPerMember);
             try
             {
                 var answer = await call(member.Records, new CallOptions(RequireLeader, cancellationToken: deadline.Token)).ResponseAsync;
@@ -157,7 +157,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
             }
             catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
             {
-                failures[member.Address] = new(member.ExplainSilence(within), DidNothing: false, Lasts: false);
+                failures[member.Address] = new(member.ExplainSilence(limitPerMember), DidNothing: false, Lasts: false);
                 Leave(member);
                 if (!mayRepeat)
                 {
@@ -167,11 +167,11 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
             if (attempt % memberCount == 0) // the end of a round
             {
                 // Faults of certificates count only after two rounds, because the files may just have been replaced.
-                var lasts = attempt > memberCount && failures.Values.All(failure => failure.Lasts);
-                if (lasts || wait.IsOver || clock.GetElapsedTime(began) > MaxWaitWhenBusy)
+                var isPermanent = attempt > memberCount && failures.Values.All(failure => failure.Lasts);
+                if (isPermanent || totalDeadline.IsOver || clock.GetElapsedTime(began) > MaxWaitWhenBusy)
                 {
                     var causes = string.Join("; ", failures.Select(failure => $"{failure.Key}: {failure.Value.Why}"));
-                    var remedy = lasts ? "the certificates fit each other" : "most of its members run and can be reached";
+                    var remedy = isPermanent ? "the certificates fit each other" : "most of its members run and can be reached";
                     throw new StoreAwayException($"The store {location.Name} in etcd does not answer ({causes}). It will as soon as {remedy}.");
                 }
                 await Task.Delay(Pause, clock, cancel);

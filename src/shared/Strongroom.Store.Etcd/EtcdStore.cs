@@ -51,7 +51,9 @@ internal sealed class EtcdStore : IStore
     public static async Task<bool> ExistsAsync(EtcdLocation location, EtcdStoreOptions options, CancellationToken cancel)
     {
         await using var store = new EtcdStore(location, options);
-        return (await store.Etcd.ReadFirstAsync((records, call) => records.RangeAsync(new() { Key = store.Keys.Newest }, call), cancel)).Kvs.Count > 0;
+        var request = new RangeRequest { Key = store.Keys.Newest };
+        var answer = await store.Etcd.ReadFirstAsync((records, call) => records.RangeAsync(request, call), cancel);
+        return answer.Kvs.Count > 0;
     }
 
     /// <exception cref="IOException">A store already exists there.</exception>
@@ -87,8 +89,8 @@ internal sealed class EtcdStore : IStore
 
     public async ValueTask<ReadPage> ReadAsync(ReadRequest request, CancellationToken cancel)
     {
-        var page = await ReadPageAsync(request, cancel);
-        var at = request.At ?? new(page?.Header.Revision ?? 0);
+        var page = await ReadPageAsync(request, cancel); // null if the revision was compacted
+        var at = request.At ?? new Revision(page?.Header.Revision ?? 0);
         var records = page?.Kvs.Select(record => new StoredRecord(Keys.Path(record), record.Value.Memory, new(record.ModRevision))).ToList();
         var next = page is { More: true } ? records![^1].Path : null;
         return new(records, at, next, await _compacted.FindAsync(cancel));
@@ -144,7 +146,7 @@ internal sealed class EtcdStore : IStore
         }
 
         Etcd.LastSeen.CheckCommit(knownCommit, newest.ModRevision);
-        return new(new(newest.ModRevision), new(answer.Header.Revision));
+        return new NewestCommit(Commit: new(newest.ModRevision), ReadAt: new(answer.Header.Revision));
     }
 
     public ValueTask DisposeAsync()
@@ -161,7 +163,7 @@ internal sealed class EtcdStore : IStore
         _writeLock.Release();
     }
 
-    /// <returns>Null if the revision was compacted.</returns>
+    // Reads a page, and repeats with fewer records while the answer is too long. Null if the revision was compacted.
     private async Task<RangeResponse?> ReadPageAsync(ReadRequest request, CancellationToken cancel)
     {
         var range = new RangeRequest
@@ -169,8 +171,8 @@ internal sealed class EtcdStore : IStore
             Key = request.After is { } after ? Keys.After(after) : Keys.Record(request.Prefix),
             RangeEnd = Keys.End(request.Prefix),
             Revision = request.At?.Value ?? 0,
+            Limit = Math.Min(request.Limit, _recordsOfPage),
         };
-        range.Limit = Math.Min(request.Limit, _recordsOfPage);
         while (true)
         {
             try
@@ -183,8 +185,7 @@ internal sealed class EtcdStore : IStore
             }
             catch (RpcException failed) when (EtcdErrors.IsTooLong(failed) && range.Limit > 1)
             {
-                // Try again with a smaller page. Later reads also use this size.
-                _recordsOfPage = Math.Max(1, (int)range.Limit / 8);
+                _recordsOfPage = Math.Max(1, (int)range.Limit / 8); // Later reads also use this size.
                 range.Limit = _recordsOfPage;
             }
         }

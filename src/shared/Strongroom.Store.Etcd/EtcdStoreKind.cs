@@ -7,7 +7,7 @@ public sealed class EtcdStoreKind(string? membersFile = null, string? gateSocket
 {
     private readonly EtcdStoreOptions _options = new() { MembersFile = membersFile };
 
-    /// <summary>Has the stores in place of etcd. Only tests set it, because they run several machines in one process.</summary>
+    /// <summary>Replaces etcd in tests that run several machines in one process. Otherwise null.</summary>
     internal static IStoreKind? Simulated { get; set; }
 
     /// <summary>Also accepts http:// and https:// addresses. Opening them fails with a message that shows the correct form.</summary>

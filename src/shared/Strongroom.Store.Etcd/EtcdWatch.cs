@@ -20,8 +20,8 @@ internal sealed class EtcdWatch : IStoreWatch
     }
 
     /// <summary>
-    /// Waits for a change to report. An own commit often arrives while its writer still has the write lock, and the
-    /// writer then skips it (<see cref="Advance"/>). So such a change counts only if it outlasts the lock.
+    /// Waits for a change to report. This process's commits often arrive while their writer has the write lock, and
+    /// the writer then skips them (<see cref="Advance"/>). So a change counts only if it remains after the lock.
     /// </summary>
     public async ValueTask WaitAsync(CancellationToken cancel)
     {
@@ -39,7 +39,7 @@ internal sealed class EtcdWatch : IStoreWatch
         }
     }
 
-    /// <summary>Asks etcd for the newest commit, and waits until the stream has delivered it.</summary>
+    /// <summary>Asks etcd for the newest commit, and waits until it arrives. Restarts a late stream.</summary>
     public async ValueTask<WatchResult> CatchUpAsync(CancellationToken cancel)
     {
         var newest = await _store.ReadNewestAsync(cancel);

@@ -30,6 +30,7 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
         }
     }
 
+    /// <summary>Commits at once if no other writer is queued. Otherwise waits for its turn, and commits then.</summary>
     public async ValueTask<CommitOutcome> CommitAsync(StoreTransaction transaction, CancellationToken cancel)
     {
         transaction.Validate();
@@ -72,12 +73,12 @@ internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
             {
                 await store.Queue.RemoveAsync(_place);
             }
-            if (store.History.TakeDue() is { } due)
+            if (store.History.TakeDue() is { } compactUpTo)
             {
-                await store.CompactAsync(due, CancellationToken.None);
+                await store.CompactAsync(compactUpTo, CancellationToken.None);
             }
         }
-        catch (StoreException passing) when (!passing.Fatal)
+        catch (StoreException temporary) when (!temporary.Fatal)
         {
             // The other writers skip this writer's place in the queue, and a later writer compacts the history.
         }

@@ -2,7 +2,7 @@ namespace Strongroom.Store.Etcd;
 
 /// <summary>
 /// Decides when old history must be compacted, so that it does not use up etcd's quota. It counts the cluster's commits as the watch delivers them, including
-/// those of other HSMs, and divides them into chapters. If there are too many chapters, the oldest one must be compacted.
+/// those of other HSMs, and divides them into segments. If there are too many, the oldest one must be compacted.
 /// Every HSM counts for itself. An HSM that has just committed also compacts.
 /// </summary>
 internal sealed class HistoryBound(EtcdStoreOptions options)
@@ -17,7 +17,7 @@ internal sealed class HistoryBound(EtcdStoreOptions options)
     private int _commits;
     private long _bytes;
 
-    /// <summary>Counts a commit once, even if several watches deliver it. Ends the chapter if it is full.</summary>
+    /// <summary>Counts a commit once, even if several watches deliver it. Ends the segment if it is full.</summary>
     public void Count(Revision revision, long bytes)
     {
         lock (_lock)

@@ -47,25 +47,25 @@ internal sealed class LastSeen(EtcdLocation location)
     }
 
     /// <summary>Finds a rollback even if other writers have raised etcd's revision to its former value.</summary>
-    /// <param name="before">The value of <see cref="Commit"/> when the request was sent.</param>
+    /// <param name="knownAtRequest">The value of <see cref="Commit"/> when the request was sent.</param>
     /// <exception cref="StoreDamagedException">The store's newest commit is older than that.</exception>
-    public void CheckCommit(long before, long newest)
+    public void CheckCommit(long knownAtRequest, long newest)
     {
         lock (_lock)
         {
-            if (newest < before)
+            if (newest < knownAtRequest)
             {
-                throw _putBack ??= PutBack($"its newest commit is at revision {newest}, after one at {before}");
+                throw _putBack ??= PutBack($"its newest commit is at revision {newest}, after one at {knownAtRequest}");
             }
         }
 
         NoteCommit(newest);
     }
 
-    /// <param name="before">The value of <see cref="Revision"/> when the request was sent. A later value can't be used,
-    /// because answers may arrive in another order.</param>
+    /// <summary>Checks that etcd was not replaced or rolled back, and records the answer's revision.</summary>
+    /// <param name="knownRevision">The value when the request was sent, because answers can be reordered.</param>
     /// <exception cref="StoreDamagedException">The answer comes from another etcd, or from an older state of this one.</exception>
-    public void Check(long before, ResponseHeader header)
+    public void Check(long knownRevision, ResponseHeader header)
     {
         lock (_lock)
         {
@@ -73,9 +73,9 @@ internal sealed class LastSeen(EtcdLocation location)
             {
                 _putBack ??= PutBack($"it is another etcd now (cluster id {header.ClusterId:x}, before {_cluster:x})");
             }
-            if (header.Revision < before)
+            if (header.Revision < knownRevision)
             {
-                _putBack ??= PutBack($"it is at revision {header.Revision}, after it had reached {before}");
+                _putBack ??= PutBack($"it is at revision {header.Revision}, after it had reached {knownRevision}");
             }
             if (_putBack is not null)
             {
@@ -95,9 +95,9 @@ internal sealed class LastSeen(EtcdLocation location)
         }
     }
 
-    private StoreDamagedException PutBack(string found) =>
+    private StoreDamagedException PutBack(string evidence) =>
         new(
             location.ToString(),
-            $"etcd was put back to an older state while this HSM used it: {found}. If somebody restored it on purpose, start the HSM again and follow what its status says"
+            $"etcd was put back to an older state while this HSM used it: {evidence}. If somebody restored it on purpose, start the HSM again and follow what its status says"
         );
 }

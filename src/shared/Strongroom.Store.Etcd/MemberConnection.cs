@@ -92,13 +92,13 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
             loaded.ImportFromPemFile(path);
             return loaded;
         });
-        var own = Read(location.Key, path => X509Certificate2.CreateFromPemFile(location.Certificate, path));
+        var leaf = Read(location.Key, path => X509Certificate2.CreateFromPemFile(location.Certificate, path));
         // A certificate that a root has issued needs no intermediate CAs from this machine.
-        var isIssuedByRoot = policy.CustomTrustStore.Any(ca => ca.Subject == own.Issuer && ca.Issuer == ca.Subject);
+        var isIssuedByRoot = policy.CustomTrustStore.Any(ca => ca.Subject == leaf.Issuer && ca.Issuer == ca.Subject);
         return new()
         {
             CertificateChainPolicy = policy,
-            ClientCertificateContext = isIssuedByRoot ? SslStreamCertificateContext.Create(own, chain, offline: true) : CertificateContext.Create(own, chain),
+            ClientCertificateContext = isIssuedByRoot ? SslStreamCertificateContext.Create(leaf, chain, offline: true) : CertificateContext.Create(leaf, chain),
             ApplicationProtocols = [SslApplicationProtocol.Http2],
         };
     }

@@ -42,20 +42,20 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
     {
         var own = ring.All[0];
         var inUse = ring.First;
-        var ownTime = own == inUse ? null : await TimeAsync(own);
-        if (ownTime is null)
+        if (own == inUse || await MeasureReadAsync(own) is not { } ownTime)
         {
             return;
         }
 
-        var otherTime = await TimeAsync(inUse);
+        var otherTime = await MeasureReadAsync(inUse);
         var isOwnSlower = ownTime > (2 * otherTime) + Noise; // False if the other member does not answer.
         if (!isOwnSlower)
         {
             ring.Choose(own);
         }
 
-        async Task<TimeSpan?> TimeAsync(MemberConnection member)
+        // Returns null if the member does not answer, or belongs to another etcd.
+        async Task<TimeSpan?> MeasureReadAsync(MemberConnection member)
         {
             var began = TimeProvider.System.GetTimestamp();
             RangeResponse? answer = null;
@@ -64,7 +64,7 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
         }
     }
 
-    // If etcd's own access control refuses to show the list, the members from the configuration stay in use.
+    // Takes the list from the first member that answers. If etcd refuses to show it, the addresses stay unchanged.
     private async Task RefreshListAsync(CancellationToken stop)
     {
         foreach (var member in ring.All.Prepend(ring.First))
@@ -81,10 +81,12 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
         }
     }
 
+    // Uses the listed addresses from now on, and saves them for the next start.
     private void UpdateRing(string[] listed)
     {
         var changed = ring.Addresses.Follow(listed);
-        if (listed.Length == 0 || (_isSaved && changed.Listed.SequenceEqual(ring.Addresses.Listed)))
+        var isUpToDate = _isSaved && changed.Listed.SequenceEqual(ring.Addresses.Listed);
+        if (listed.Length == 0 || isUpToDate)
         {
             return;
         }
@@ -111,11 +113,8 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
         if (AddressOf(listed) is not { } address)
         {
             var advertised = listed.ClientUrls.FirstOrDefault();
-            return new(
-                name,
-                Address: "",
-                advertised is null ? "it was added, but has not started yet" : $"it advertises {advertised}, which other machines can't use"
-            );
+            var reason = advertised is null ? "it was added, but has not started yet" : $"it advertises {advertised}, which other machines can't use";
+            return new(name, Address: "", reason);
         }
 
         if (listed.IsLearner)
@@ -129,7 +128,7 @@ internal sealed class MemberList(MemberRing ring, LastSeen lastSeen, EtcdLocatio
         return new(name, address, await AskAsync(member, options => member.Records.RangeAsync(new() { Key = _keys.Newest }, options).ResponseAsync, stop));
     }
 
-    // Returns why the member did not answer. Returns null if it answered.
+    // Makes the call with a time limit. Returns why it failed, or null if the member answered.
     private async Task<string?> AskAsync(MemberConnection member, Func<CallOptions, Task> ask, CancellationToken stop)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);

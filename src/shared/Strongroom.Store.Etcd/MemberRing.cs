@@ -41,7 +41,7 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
         }
     }
 
-    /// <summary>Takes over changed addresses. The member that is asked first stays the first one if it is still in the list.</summary>
+    /// <summary>Switches to the new addresses. Keeps the connections, and the current member, that remain.</summary>
     public void Change(FollowedAddresses changed)
     {
         lock (_lock)

@@ -53,7 +53,6 @@ internal sealed class ReceivedCommits(Revision after)
             }
         });
 
-    /// <summary>Notes that all commits up to a revision have arrived.</summary>
     public void Reach(Revision revision) => ChangeAndNotify(() => _received = Later(_received, revision));
 
     public void Compacted() => ChangeAndNotify(() => _compacted = true);
@@ -73,7 +72,6 @@ internal sealed class ReceivedCommits(Revision after)
             }
         });
 
-    /// <summary>Waits until the buffer has room for more commits.</summary>
     public Task ForRoomAsync(CancellationToken cancel) => UntilAsync<bool>(() => _bytes < MaxBytes ? true : null, cancel);
 
     /// <summary>Waits until there is something to report.</summary>
@@ -84,7 +82,7 @@ internal sealed class ReceivedCommits(Revision after)
     public Task ForAllAsync(Revision upTo, CancellationToken cancel) =>
         UntilAsync<bool>(() => _received >= upTo || _compacted || _bytes >= MaxBytes ? true : null, cancel);
 
-    /// <summary>Takes the next changes. All changes of a commit are taken together.</summary>
+    /// <summary>Takes the next changes, in whole commits. Changes is null if etcd has compacted them.</summary>
     /// <param name="newest">The cluster's newest commit, and etcd's revision when it was read.</param>
     public WatchResult Take(NewestCommit newest)
     {
@@ -103,9 +101,9 @@ internal sealed class ReceivedCommits(Revision after)
                 changes.AddRange(commit.Changes);
                 _reported = commit.Revision;
             }
-            var isLast = _commits.Count == 0 && _received >= newest.Commit;
-            _reported = isLast ? Later(_reported, newest.ReadAt) : _reported;
-            result = new(changes, _reported, isLast);
+            var isCaughtUp = _commits.Count == 0 && _received >= newest.Commit;
+            _reported = isCaughtUp ? Later(_reported, newest.ReadAt) : _reported;
+            result = new(changes, _reported, isCaughtUp);
         });
         return result!;
     }

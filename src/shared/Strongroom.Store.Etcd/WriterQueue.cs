@@ -52,7 +52,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
             }
             await WaitUntilGoneAsync(ahead, readAt, cancel);
         }
-        catch (Exception broken) when (broken is RpcException or OperationCanceledException && !cancel.IsCancellationRequested)
+        catch (Exception broken) when (broken is (RpcException or OperationCanceledException) && !cancel.IsCancellationRequested)
         {
             CloseWatch(); // Without the watch, nothing shows when the lock is free. So the commit is tried now.
         }
@@ -67,7 +67,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
         }
         catch (OperationCanceledException)
         {
-            // The writers behind this place remove it.
+            // etcd is slow. The writers that are queued behind this key will remove it.
         }
     }
 
@@ -79,12 +79,11 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
         _stream = null;
     }
 
-    // Returns the places before this writer's own place, the first one first. If its own place is gone, other writers have
-    // skipped it. Then there is nothing to wait for.
+    // Returns the keys of the earlier writers, oldest first. Empty if other writers have removed this writer's key.
     private static List<ByteString> PlacesAhead(ByteString ownPlace, RangeResponse queue)
     {
-        var entered = queue.Kvs.FirstOrDefault(place => place.Key == ownPlace)?.CreateRevision ?? 0;
-        return [.. queue.Kvs.Where(place => place.CreateRevision < entered).OrderBy(place => place.CreateRevision).Select(place => place.Key)];
+        var ownRevision = queue.Kvs.FirstOrDefault(place => place.Key == ownPlace)?.CreateRevision ?? 0;
+        return [.. queue.Kvs.Where(place => place.CreateRevision < ownRevision).OrderBy(place => place.CreateRevision).Select(place => place.Key)];
     }
 
     private async Task OpenWatchAsync(CancellationToken cancel)
@@ -98,6 +97,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDi
         _nextAnswer = _stream.ResponseStream.MoveNext(CancellationToken.None);
     }
 
+    // Waits until each writer ahead has left the queue, and removes those that exceed MaxLockTime.
     private async Task WaitUntilGoneAsync(List<ByteString> ahead, long readAt, CancellationToken cancel)
     {
         var timeout = Task.Delay(MaxLockTime, cancel);

@@ -1,7 +1,6 @@
 namespace Strongroom.Store;
 
-/// <summary>The result of a transaction and its revision.</summary>
-/// <param name="Revision">The revision of the commit if the status is <see cref="CommitStatus.Committed"/>.</param>
+/// <summary>The result of a transaction. Only a committed one has a revision.</summary>
 public readonly record struct CommitOutcome(CommitStatus Status, Revision Revision)
 {
     public static CommitOutcome Conflict => new(CommitStatus.Conflict, Revision.None);

@@ -66,8 +66,8 @@ public sealed class Freshness
     public async ValueTask<bool> TryReadAsync(TimeSpan limit, TimeSpan patience, CancellationToken cancel)
     {
         var now = _clock.Now.Ticks;
-        var since = Interlocked.CompareExchange(ref _waitingSince, now, 0); // 0: this caller is the first to wait
-        var patienceLeft = patience - new TimeSpan(since == 0 ? 0 : now - since);
+        var firstWaitAt = Interlocked.CompareExchange(ref _waitingSince, now, 0); // 0: this caller is the first to wait
+        var patienceLeft = patience - new TimeSpan(firstWaitAt == 0 ? 0 : now - firstWaitAt);
 
         // The brief attempt must cover two reads: the one that has already begun, and the caller's own.
         var briefWait = new TimeSpan(Math.Clamp(4 * ReadTakes.Ticks, MinWait.Ticks, MaxWait.Ticks));
@@ -76,7 +76,7 @@ public sealed class Freshness
         {
             await (deadline is null ? ReadAsync().WaitAsync(briefWait, cancel) : ReadAsync().WaitAsync(deadline.Token));
         }
-        catch (Exception late) when (late is TimeoutException or OperationCanceledException && !cancel.IsCancellationRequested)
+        catch (Exception late) when (late is (TimeoutException or OperationCanceledException) && !cancel.IsCancellationRequested)
         {
             return false;
         }
@@ -119,6 +119,7 @@ public sealed class Freshness
         }
     }
 
+    // Reads once when the next read is due. With a slow store, repeats that until the server is idle.
     private async Task KeepReadingAsync(TimeSpan limit)
     {
         try

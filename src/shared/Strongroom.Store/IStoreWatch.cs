@@ -1,8 +1,6 @@
 namespace Strongroom.Store;
 
-/// <summary>
-/// Reads the changes below a prefix, one after the other. Different methods may run at the same time, but each only once.
-/// </summary>
+/// <summary>Reads the changes below a prefix in order. Only calls of different methods may overlap.</summary>
 public interface IStoreWatch : IAsyncDisposable
 {
     /// <summary>Waits until there may be new changes. It can also return if there are none.</summary>

@@ -6,16 +6,10 @@ namespace Strongroom.Store;
 /// </summary>
 public interface IWriteLock : IAsyncDisposable
 {
-    /// <summary>
-    /// Whether other HSMs have probably committed shortly before the lock was taken. If so, apply their commits first, because a transaction without
-    /// them conflicts.
-    /// </summary>
+    /// <summary>Whether other HSMs probably just committed. Apply their commits first, to avoid a conflict.</summary>
     bool OthersWrote => false;
 
-    /// <summary>
-    /// Commits a transaction if all its compares are true. With the status <see cref="CommitStatus.Committed"/> it is
-    /// durable.
-    /// </summary>
+    /// <summary>Commits a transaction if all its compares are true. A committed transaction is durable.</summary>
     /// <exception cref="StoreFullException">The disk is full. Nothing was written; reading still works.</exception>
     /// <exception cref="StoreDamagedException">The store's files were replaced, or another program has written to them.</exception>
     ValueTask<CommitOutcome> CommitAsync(StoreTransaction transaction, CancellationToken cancel);

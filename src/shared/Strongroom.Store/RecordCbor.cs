@@ -20,8 +20,11 @@ public static class RecordCbor
     /// <param name="name">Names the record at the beginning of a message.</param>
     /// <param name="length">The number of elements, including the format.</param>
     /// <exception cref="FormatException">The record has another format, or is damaged.</exception>
-    public static T Read<T>(string name, ReadOnlyMemory<byte> content, int length, int format, Func<CborReader, T> readFields) =>
-        Read(name, content, reader => reader.ReadStartArray() == length && reader.ReadInt32() == format ? readFields(reader) : throw UnknownFormat(name));
+    public static T Read<T>(string name, ReadOnlyMemory<byte> content, int length, int format, Func<CborReader, T> readFields) => Read(name, content, reader =>
+        {
+            var isKnownFormat = reader.ReadStartArray() == length && reader.ReadInt32() == format;
+            return isKnownFormat ? readFields(reader) : throw UnknownFormat(name);
+        });
 
     /// <summary>Decodes a record with a function that also reads and checks the length and the format.</summary>
     /// <exception cref="FormatException">The record is damaged.</exception>

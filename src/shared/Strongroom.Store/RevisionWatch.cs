@@ -17,6 +17,7 @@ internal sealed class RevisionWatch(Revision after, Func<Revision, WatchResult> 
         return ValueTask.FromResult(result);
     }
 
+    /// <summary>Raises the position to the revision, unless another thread has raised it further.</summary>
     public void Advance(Revision revision)
     {
         var current = Volatile.Read(ref _position);

@@ -49,7 +49,8 @@ public sealed class SealedStore : IAsyncDisposable
     /// <summary>The anchor's head at the start, if admins have given it up.</summary>
     public HeadId? Abandoned => _state.Abandoned;
 
-    /// <summary>Whether another's head shows a fork. Call <see cref="LookAsync"/> after the head has arrived, because lagging is not a fork.</summary>
+    /// <summary>Whether the history lacks a witness's head. Call <see cref="LookAsync"/> after getting that head,
+    /// so that lag does not look like a fork.</summary>
     public bool Lacks(WitnessedHead seen) => _state.Current.Lacks(seen, _state.Recent.Find(seen.Head.Position));
 
     /// <summary>Whether a head is certainly not in the history. Admins' acceptances make no difference here.</summary>
@@ -83,7 +84,8 @@ public sealed class SealedStore : IAsyncDisposable
         {
             throw new StoreException("A new cluster needs an empty store, but this one has records.");
         }
-        var head = new Head(new(keys.CurrentEpoch, 1), Previous: default, CommitId.Draw(), Sum: default, Records: 0);
+        var position = new HeadPosition(keys.CurrentEpoch, Sequence: 1);
+        var head = new Head(position, Previous: default, CommitId.Draw(), Sum: default, Records: 0);
         var transaction = new StoreTransaction([new(Head.Path, Revision.None)], [StoreOperation.Put(Head.Path, vault.SealHead(head))]);
         if ((await store.CommitAsync(transaction, cancel)).Status != CommitStatus.Committed)
         {
@@ -154,7 +156,7 @@ public sealed class SealedStore : IAsyncDisposable
     public static async Task<IReadOnlyList<RecordChange>> PeekAsync(IStore store, ClusterKeys keys, string prefix, CancellationToken cancel)
     {
         using var vault = new RecordVault(keys);
-        var found = new List<RecordChange>();
+        var readable = new List<RecordChange>();
         string? after = null;
         do
         {
@@ -164,7 +166,7 @@ public sealed class SealedStore : IAsyncDisposable
                 try
                 {
                     var opened = vault.Open(record.Path, record.Value).Opened;
-                    found.Add(new(record.Path, opened.Version, opened.Content, Prepared: null));
+                    readable.Add(new(record.Path, opened.Version, opened.Content, Prepared: null));
                 }
                 catch (StoreDamagedException unknown) when (unknown.InnerException is UnknownEpochException)
                 {
@@ -173,7 +175,7 @@ public sealed class SealedStore : IAsyncDisposable
             }
             after = page.Next;
         } while (after is not null);
-        return found;
+        return readable;
     }
 
     /// <summary>Reads a store's head without a key. The result is not authenticated, and has no term. Returns the default value if there is no head.</summary>
@@ -183,7 +185,7 @@ public sealed class SealedStore : IAsyncDisposable
         try
         {
             return page.Records is [{ Path: Head.Path, Value: var head }]
-                ? new(new(Sealer.EpochOf(head), Sealer.VersionOf(head)), HeadHash.Of(head.Span))
+                ? new HeadId(new HeadPosition(Sealer.EpochOf(head), Sealer.VersionOf(head)), HeadHash.Of(head.Span))
                 : default;
         }
         catch (FormatException)

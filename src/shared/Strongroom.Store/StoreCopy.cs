@@ -66,17 +66,8 @@ public static class StoreCopy
             var taken = 0;
             while (taken < page.Count)
             {
-                var operations = new List<StoreOperation>();
-                for (long bytes = 0; taken < page.Count && operations.Count < StoreLimits.Operations; taken++)
-                {
-                    bytes += page[taken].Path.Length + page[taken].Value.Length;
-                    if (operations.Count > 0 && bytes > StoreLimits.TransactionBytes)
-                    {
-                        break;
-                    }
-
-                    operations.Add(StoreOperation.Put(page[taken].Path, page[taken].Value));
-                }
+                var operations = FillTransaction(page.Skip(taken));
+                taken += operations.Count;
 
                 // Requiring that the paths don't exist keeps another cluster's records from being overwritten.
                 var areAbsent = operations.Select(put => new StoreCompare(put.Path, Revision.None));
@@ -143,5 +134,24 @@ public static class StoreCopy
         return head.Head.Sum == sum
             ? new(head.Position, records)
             : throw new StoreDamagedException("the copy", $"a record is another version than the one in the head at {head.Position}");
+    }
+
+    // Returns puts for as many of the records as fit into one transaction, but at least one.
+    private static List<StoreOperation> FillTransaction(IEnumerable<StoredRecord> records)
+    {
+        List<StoreOperation> puts = [];
+        var bytes = 0L;
+        foreach (var record in records.Take(StoreLimits.Operations))
+        {
+            bytes += record.Path.Length + record.Value.Length;
+            if (puts.Count > 0 && bytes > StoreLimits.TransactionBytes)
+            {
+                break;
+            }
+
+            puts.Add(StoreOperation.Put(record.Path, record.Value));
+        }
+
+        return puts;
     }
 }

@@ -126,13 +126,13 @@ public sealed unsafe class TlsContext : SafeHandle
     [UnmanagedCallersOnly]
     private static int ChooseProtocol(nint ssl, byte** chosen, byte* chosenLength, byte* offered, uint offeredLength, nint options)
     {
-        for (var next = offered; next < offered + offeredLength; next += 1 + *next)
+        for (var entry = offered; entry < offered + offeredLength; entry += 1 + *entry)
         {
-            var name = new ReadOnlySpan<byte>(next + 1, *next);
+            var name = new ReadOnlySpan<byte>(entry + 1, *entry);
             if (Ascii.Equals(name, GCHandle<TlsOptions>.FromIntPtr(options).Target.Protocol))
             {
-                *chosen = next + 1;
-                *chosenLength = *next;
+                *chosen = entry + 1;
+                *chosenLength = *entry;
                 return ProtocolChosen;
             }
         }
@@ -140,11 +140,9 @@ public sealed unsafe class TlsContext : SafeHandle
         return FatalAlert;
     }
 
-    internal static byte[][] Encode(nint first, nint others) =>
-        [
-            Encode(first),
-            .. Enumerable.Range(0, Math.Clamp(OPENSSL_sk_num(others), 0, MaxCertificates)).Select(index => Encode(OPENSSL_sk_value(others, index))),
-        ];
+    /// <summary>Returns a client's certificate in DER, followed by the first certificates of its chain.</summary>
+    internal static byte[][] Encode(nint leaf, nint chain) =>
+        [Encode(leaf), .. Enumerable.Range(0, Math.Clamp(OPENSSL_sk_num(chain), 0, MaxCertificates)).Select(index => Encode(OPENSSL_sk_value(chain, index)))];
 
     private static byte[] Encode(nint certificate)
     {

@@ -93,7 +93,7 @@ public sealed unsafe class TlsSession : IDisposable
         }
     }
 
-    /// <returns>the number of bytes; 0 at the end of the connection; null if more records are needed</returns>
+    /// <summary>Decrypts data. Returns its length, 0 at the connection's end, or null if it needs more input.</summary>
     public int? Read(Span<byte> data)
     {
         lock (_lock)
@@ -141,7 +141,7 @@ public sealed unsafe class TlsSession : IDisposable
         }
     }
 
-    /// <summary>Takes bytes from the network.</summary>
+    /// <summary>Passes bytes from the network to libssl. Throws if too many alerts are waiting to be sent.</summary>
     public void Receive(ReadOnlySequence<byte> records)
     {
         lock (_lock)
@@ -204,7 +204,7 @@ public sealed unsafe class TlsSession : IDisposable
         }
     }
 
-    // Asks for new keys when enough records have used them. The next SSL_write sends that. TLS 1.2 refuses the call.
+    // Requests new keys after RecordsPerKey records; the next SSL_write sends the request. TLS 1.2 refuses it.
     private void CountWrite(int length)
     {
         if (_recordsOfKey >= _context.Options.RecordsPerKey)
@@ -229,6 +229,7 @@ public sealed unsafe class TlsSession : IDisposable
         return _ssl;
     }
 
+    // Returns SSL_get_error's code and clears the error queue. Throws for an error of the TLS protocol.
     private int TakeError(int result)
     {
         var error = SSL_get_error(_ssl, result);

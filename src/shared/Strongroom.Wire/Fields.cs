@@ -53,7 +53,7 @@ internal static class Fields
 
     public static string? OptionalText(CborReader reader, int max, string place) => IsNull(reader) ? null : Text(reader, max, place);
 
-    public static T[] List<T>(CborReader reader, int max, Func<CborReader, T> item, string place)
+    public static T[] List<T>(CborReader reader, int max, Func<CborReader, T> readItem, string place)
     {
         // Each item needs at least one byte. So a count larger than the remaining bytes is refused before the array is allocated.
         var count = reader.ReadStartArray().GetValueOrDefault(-1); // -1 (indefinite length) is too large as a uint
@@ -65,15 +65,15 @@ internal static class Fields
         var items = count == 0 ? [] : new T[count];
         for (var i = 0; i < items.Length; i++)
         {
-            items[i] = item(reader);
+            items[i] = readItem(reader);
         }
 
         reader.ReadEndArray();
         return items;
     }
 
-    public static T[]? OptionalList<T>(CborReader reader, int max, Func<CborReader, T> item, string place) =>
-        IsNull(reader) ? null : List(reader, max, item, place);
+    public static T[]? OptionalList<T>(CborReader reader, int max, Func<CborReader, T> readItem, string place) =>
+        IsNull(reader) ? null : List(reader, max, readItem, place);
 
     public static void Write(CborWriter writer, ulong value) => writer.WriteUInt64(value);
 

@@ -50,9 +50,9 @@ internal static class PerformReplyFrame
 
     private static int WriteBytes(Span<byte> to, ReadOnlySpan<byte> value)
     {
-        var head = WriteHead(to, Bytes, (ulong)value.Length);
-        value.CopyTo(to[head..]);
-        return head + value.Length;
+        var headLength = WriteHead(to, Bytes, (ulong)value.Length);
+        value.CopyTo(to[headLength..]);
+        return headLength + value.Length;
     }
 
     // Writes the head of a CBOR item (RFC 8949 3), and returns its length. Codes 24 to 27 announce 1 to 8 more bytes.

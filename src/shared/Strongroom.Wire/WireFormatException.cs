@@ -1,9 +1,6 @@
 namespace Strongroom.Wire;
 
-/// <summary>
-/// The other side sent something that does not follow the protocol. The connection is then closed. Write the message to the
-/// log.
-/// </summary>
+/// <summary>The other side has violated the protocol. The connection is then closed. Log the message.</summary>
 public sealed class WireFormatException : Exception
 {
     public WireFormatException() { }

@@ -26,11 +26,8 @@ public static unsafe partial class DiskRoom
     /// <summary>Whether a write failed because the disk is full or the quota is exceeded.</summary>
     public static bool IsMissing(IOException failed) => IsMissing(failed.HResult);
 
-    /// <summary>
-    /// Reserves space after the content of a file without changing its size, so that later writes there can't fail because the disk is
-    /// full. .NET's own option <c>preallocationSize</c> does not report an exceeded quota. If the file system does not support this,
-    /// nothing happens.
-    /// </summary>
+    /// <summary>Reserves space for later writes, if the file system can. The file's size does not change.</summary>
+    /// <remarks>.NET's own option <c>preallocationSize</c> does not report an exceeded quota.</remarks>
     /// <exception cref="IOException">There is not enough space.</exception>
     public static void SetAside(SafeFileHandle file, string path, long bytes)
     {
@@ -41,10 +38,8 @@ public static unsafe partial class DiskRoom
         }
     }
 
-    /// <summary>
-    /// Whether a disk has no space for another MiB. To check this, it reserves that space for a file without a name, because the number of
-    /// free blocks does not include quotas.
-    /// </summary>
+    /// <summary>Whether a disk has no space for another MiB.</summary>
+    /// <remarks>Reserves the space for an unnamed file, because the count of free blocks ignores quotas.</remarks>
     /// <exception cref="IOException">The disk can't be checked.</exception>
     public static bool IsFull(string directory)
     {
@@ -57,19 +52,18 @@ public static unsafe partial class DiskRoom
         return IsMissing(Marshal.GetLastPInvokeError()) || new DriveInfo(directory).AvailableFreeSpace < Probe;
     }
 
-    // Returns 0 or the errno.
+    // Calls fallocate, and repeats the call if a signal interrupts it. Returns 0 or the errno.
     private static int TryAllocate(SafeFileHandle file, long bytes)
     {
-        while (true)
+        int error;
+        do
         {
             Marshal.SetLastSystemError(0);
             var result = Allocate((int)file.DangerousGetHandle(), KeepSize, 0, bytes);
-            var error = Marshal.GetLastSystemError();
-            if (result == 0 || error != Interrupted)
-            {
-                return result == 0 ? 0 : error;
-            }
-        }
+            error = result == 0 ? 0 : Marshal.GetLastSystemError();
+        } while (error == Interrupted);
+
+        return error;
     }
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]

@@ -63,11 +63,9 @@ public static unsafe partial class DiskSync
     /// <exception cref="IOException">The entry is not durable.</exception>
     public static void DirectoryOf(string path) => Directory(Path.GetDirectoryName(Path.GetFullPath(path))!);
 
-    /// <summary>
-    /// Writes the content of a file again at the same place, and makes it durable. This is for a file that another process has left. After
-    /// a failed fsync, the kernel may show data that is not on the disk, and only writing it again fixes this. It needs no additional space
-    /// on file systems that write in place.
-    /// </summary>
+    /// <summary>Rewrites a file that another process has left, in place, and makes it durable.</summary>
+    /// <remarks>After a failed fsync, the kernel may show data that is not on the disk. Only a rewrite fixes this.
+    /// It needs no additional space on file systems that write in place.</remarks>
     /// <exception cref="IOException">A step failed. The content has not changed.</exception>
     public static void WriteAgain(string path)
     {
@@ -87,7 +85,7 @@ public static unsafe partial class DiskSync
     private static delegate* unmanaged<int, int> Find(string name) =>
         OperatingSystem.IsWindows() ? null : (delegate* unmanaged<int, int>)NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), name);
 
-    // Returns 0 or the errno.
+    // Calls fsync or fdatasync, and repeats the call if a signal interrupts it. Returns 0 or the errno.
     private static int Call(delegate* unmanaged<int, int> sync, SafeFileHandle file)
     {
         if (OperatingSystem.IsWindows())

@@ -12,7 +12,7 @@ public static class FileLock
     /// <exception cref="IOException">The lock can't be acquired.</exception>
     public static IDisposable Take(string path) => WhenUnlocked(() => new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
 
-    /// <summary>Takes the lock, or returns null if another has it. Disposing the result deletes its file.</summary>
+    /// <summary>Takes the lock, or returns null if it is taken. Disposing the result deletes its file.</summary>
     /// <param name="path">a separate file for the lock</param>
     /// <param name="waits">whether to wait for up to 30 seconds</param>
     public static IDisposable? TryTake(string path, bool waits = false)

@@ -33,6 +33,7 @@ internal static partial class FileRights
         Copy(directory, draft, File.GetUnixFileMode(draft) | writers);
     }
 
+    // Gives the draft the mode, and the owner, group and ACL of `path`.
     private static void Copy(string path, SafeFileHandle draft, UnixFileMode mode)
     {
         var descriptor = (int)draft.DangerousGetHandle();
@@ -44,7 +45,7 @@ internal static partial class FileRights
         // Only members can give a file to a group. Nobody loses access if the group of a private file changes.
         var isPrivate = (mode & ~OfOwner) == UnixFileMode.None;
         var hasOwner = fchown(descriptor, user, group) == 0 || (isPrivate && fchown(descriptor, user, Unchanged) == 0);
-        Require(hasOwner || mode.HasFlag(UnixFileMode.OtherRead), path); // All can read it, whoever owns it.
+        Require(hasOwner || mode.HasFlag(UnixFileMode.OtherRead), path); // A file that all can read may change owner.
         if (!hasOwner && fchown(descriptor, Unchanged, group) != 0)
         {
             mode &= ~UnixFileMode.GroupWrite; // The draft has another group.

@@ -40,31 +40,31 @@ public static partial class SharedFolder
     public static void Share(string folder, uint owner, uint guest, bool canWrite)
     {
         var rights = (ushort)(canWrite ? Read | Write : Read);
-        ShareTree(new DirectoryInfo(folder), Encode(owner, guest, rights, Enter), Encode(owner, guest, rights, 0));
+        ShareTree(new DirectoryInfo(folder), Encode(owner, guest, rights, Enter), Encode(owner, guest, rights, enter: 0));
     }
 
     /// <summary>Lets a guest read one file, or pass through one folder without listing it. Nothing inherits this right.</summary>
     /// <exception cref="IOException">The file system has refused the ACL.</exception>
     public static void Admit(string path, uint owner, uint guest) =>
-        Set(path, OfAccess, Directory.Exists(path) ? Encode(owner, guest, 0, Enter) : Encode(owner, guest, Read, 0));
+        Set(path, OfAccess, Directory.Exists(path) ? Encode(owner, guest, rights: 0, Enter) : Encode(owner, guest, Read, enter: 0));
 
-    // The guest gets into a folder last, so it never sees a part of the files.
-    private static void ShareTree(DirectoryInfo folder, byte[] ofFolders, byte[] ofFiles)
+    // Sets the folder's own ACL last, so that the guest can't enter it before all its files are shared.
+    private static void ShareTree(DirectoryInfo folder, byte[] folderAcl, byte[] fileAcl)
     {
-        Set(folder.FullName, OfNewFiles, ofFolders);
+        Set(folder.FullName, OfNewFiles, folderAcl);
         foreach (var entry in List(folder).Where(entry => entry.LinkTarget is null))
         {
-            if (entry is DirectoryInfo inner)
+            if (entry is DirectoryInfo subfolder)
             {
-                ShareTree(inner, ofFolders, ofFiles);
+                ShareTree(subfolder, folderAcl, fileAcl);
             }
             else
             {
-                Set(entry.FullName, OfAccess, ofFiles);
+                Set(entry.FullName, OfAccess, fileAcl);
             }
         }
 
-        Set(folder.FullName, OfAccess, ofFolders);
+        Set(folder.FullName, OfAccess, folderAcl);
     }
 
     private static FileSystemInfo[] List(DirectoryInfo folder)
@@ -98,35 +98,35 @@ public static partial class SharedFolder
     // Recognizes our ACL by its two entries for groups, because chmod changes the other entries.
     private static bool HasSharingAcl(string path, string name)
     {
-        Span<byte> found = stackalloc byte[Length];
+        Span<byte> acl = stackalloc byte[Length];
         const int GroupsOffset = 4 + (3 * 8);
         var expected = Encode(owner: 0, guest: 0, rights: 0, enter: 0).AsSpan();
-        return getxattr(path, name, found, Length) == Length && found.Slice(GroupsOffset, 16).SequenceEqual(expected.Slice(GroupsOffset, 16));
+        return getxattr(path, name, acl, Length) == Length && acl.Slice(GroupsOffset, 16).SequenceEqual(expected.Slice(GroupsOffset, 16));
     }
 
     // Encodes an ACL as in linux/posix_acl_xattr.h. Each entry has a tag, rights and an id.
     private static byte[] Encode(uint owner, uint guest, ushort rights, ushort enter)
     {
         const uint Nobody = uint.MaxValue;
-        var all = Read | Write | enter;
-        (ushort Tag, int Rights, uint Id)[] users = [(0x02, all, owner), (0x02, rights | enter, guest)];
+        var ownerRights = Read | Write | enter;
+        (ushort Tag, int Rights, uint Id)[] users = [(0x02, ownerRights, owner), (0x02, rights | enter, guest)];
         (ushort Tag, int Rights, uint Id)[] entries =
         [
-            (0x01, all, Nobody), // ACL_USER_OBJ
+            (0x01, ownerRights, Nobody), // ACL_USER_OBJ
             .. users.OrderBy(user => user.Id), // ACL_USER
             (0x04, 0, Nobody), // ACL_GROUP_OBJ
             (0x08, 0, 0), // ACL_GROUP: nothing for root's group. This tells our ACL from one that a person has set.
-            (0x10, all, Nobody), // ACL_MASK
+            (0x10, ownerRights, Nobody), // ACL_MASK
             (0x20, 0, Nobody), // ACL_OTHER
         ];
         var acl = new byte[Length];
         acl[0] = 2; // the version
         foreach (var (index, entry) in entries.Index())
         {
-            var place = acl.AsSpan(4 + (8 * index));
-            BinaryPrimitives.WriteUInt16LittleEndian(place, entry.Tag);
-            BinaryPrimitives.WriteUInt16LittleEndian(place[2..], (ushort)entry.Rights);
-            BinaryPrimitives.WriteUInt32LittleEndian(place[4..], entry.Id);
+            var entryBytes = acl.AsSpan(4 + (8 * index));
+            BinaryPrimitives.WriteUInt16LittleEndian(entryBytes, entry.Tag);
+            BinaryPrimitives.WriteUInt16LittleEndian(entryBytes[2..], (ushort)entry.Rights);
+            BinaryPrimitives.WriteUInt32LittleEndian(entryBytes[4..], entry.Id);
         }
 
         return acl;

@@ -51,10 +51,7 @@ public readonly record struct TurnHolder(long Pid, long Started, long Turn)
         }
     }
 
-    /// <summary>
-    /// Whether the process is stopped (by SIGSTOP or a debugger), so that it will not release the lock. A process that waits for a slow disk is
-    /// not stopped.
-    /// </summary>
+    /// <summary>Whether SIGSTOP or a debugger has stopped the process. Waiting for a disk does not count.</summary>
     public bool StandsStill => Stat(Pid) is { State: 'T' or 't' } process && process.Started == Started;
 
     /// <summary>Returns when a process was started (field 22 of its stat); 0 if it has ended.</summary>

@@ -16,20 +16,20 @@ public static class AcceptLoop
         CancellationToken stop
     )
     {
-        var open = new List<Task>();
+        var connectionTasks = new List<Task>();
         while (!stop.IsCancellationRequested)
         {
-            open.RemoveAll(task => task.IsCompleted);
-            if (open.Count == maxConnections)
+            connectionTasks.RemoveAll(task => task.IsCompleted);
+            if (connectionTasks.Count == maxConnections)
             {
-                await Task.WhenAny(open).ConfigureAwait(false);
+                await Task.WhenAny(connectionTasks).ConfigureAwait(false);
                 continue;
             }
 
             try
             {
                 var connection = await accept(stop).ConfigureAwait(false);
-                open.Add(ServeOneAsync(connection));
+                connectionTasks.Add(ServeOneAsync(connection));
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
             catch (Exception e)
@@ -40,7 +40,7 @@ public static class AcceptLoop
             }
         }
 
-        await Task.WhenAll(open).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(connectionTasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         async Task ServeOneAsync(Socket connection)
         {

@@ -18,7 +18,7 @@ public static class CertificateContext
         Func<X500DistinguishedName, X509ChainPolicy?> machine
     )
     {
-        var ofMachine = chain.Count == 1 ? machine(own.IssuerName) : null; // 1: the file has no intermediate CAs
-        return SslStreamCertificateContext.Create(own, ofMachine?.CustomTrustStore ?? chain, offline: true);
+        var machineCas = chain.Count == 1 ? machine(own.IssuerName) : null; // 1: the file has no intermediate CAs
+        return SslStreamCertificateContext.Create(own, machineCas?.CustomTrustStore ?? chain, offline: true);
     }
 }

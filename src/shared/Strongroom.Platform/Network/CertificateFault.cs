@@ -15,10 +15,10 @@ public static class CertificateFault
         var faults = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, status) => all | status.Status);
         var isUntrusted = faults == 0 || (faults & (X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)) != 0;
         var now = chain.ChainPolicy.VerificationTime.ToUniversalTime();
-        var ends = certificate.NotAfter.ToUniversalTime();
+        var expiry = certificate.NotAfter.ToUniversalTime();
         var fault = faults switch
         {
-            _ when ends < now => string.Create(CultureInfo.InvariantCulture, $"has expired at {ends:u}"),
+            _ when expiry < now => string.Create(CultureInfo.InvariantCulture, $"has expired at {expiry:u}"),
             _ when certificate.NotBefore.ToUniversalTime() > now => "is not valid yet",
             _ when isUntrusted => "is not from a trusted CA",
             X509ChainStatusFlags.NotTimeValid => "is from a CA whose certificate has expired or is not valid yet",

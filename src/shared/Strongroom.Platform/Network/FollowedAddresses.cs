@@ -15,8 +15,8 @@ public sealed record FollowedAddresses(string[] Configured, string[] Current, st
     /// <summary>Name of the file, beside the configuration file that names the members of etcd.</summary>
     public const string EtcdFileName = "etcd-members.json";
 
-    /// <param name="file">the file that stores the addresses; null: none</param>
-    /// <param name="configured">the addresses in the configuration file now</param>
+    /// <summary>Returns the stored addresses, or the configured ones if those have changed.</summary>
+    /// <param name="file">The file that stores the addresses. Null if there is none.</param>
     public static FollowedAddresses Read(string? file, IReadOnlyList<string> configured)
     {
         try
@@ -53,7 +53,6 @@ public sealed record FollowedAddresses(string[] Configured, string[] Current, st
     }
 }
 
-/// <summary>The serializer of <see cref="FollowedAddresses"/>, made at build time.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true)]
 [JsonSerializable(typeof(FollowedAddresses))]
 internal sealed partial class FollowedJson : JsonSerializerContext;

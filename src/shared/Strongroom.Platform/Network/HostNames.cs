@@ -78,15 +78,15 @@ internal sealed class HostNames(Func<string, Task<IPAddress[]>> resolve)
     {
         try
         {
-            var found = await resolve(host).ConfigureAwait(false);
-            if (found is [])
+            var addresses = await resolve(host).ConfigureAwait(false);
+            if (addresses is [])
             {
                 throw new SocketException((int)SocketError.NoData);
             }
 
             lock (_gate)
             {
-                return _answers[host] = found;
+                return _answers[host] = addresses;
             }
         }
         catch (SocketException failed) when (failed.SocketErrorCode is SocketError.HostNotFound or SocketError.NoData)

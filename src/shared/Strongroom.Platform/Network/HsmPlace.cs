@@ -44,7 +44,6 @@ public sealed record HsmPlace(string Hsm, string Address, int Port, string Zone)
     }
 }
 
-/// <summary>The serializer of <see cref="HsmPlace"/>, made at build time.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(HsmPlace[]))]
 internal sealed partial class HsmPlaceJson : JsonSerializerContext;

@@ -40,26 +40,27 @@ public static partial class MachineCas
     /// <summary>Returns the policy for a server with a public certificate. Null stands for .NET's default.</summary>
     public static X509ChainPolicy? Policy() => _isDeferred ? Read(Bundle, Folders) : null;
 
-    /// <summary>Like <see cref="Read"/>, but null if a fast search of the CAs' bytes lacks the issuer.</summary>
+    /// <summary>Like <see cref="Read"/>, but returns null without parsing if no CA has the issuer's name.</summary>
     internal static X509ChainPolicy? ReadIfNamed(X500DistinguishedName issuer, string bundle, string folders)
     {
         var encoded = BlocksIn(FilesIn(bundle, folders)).Select(Convert.FromBase64String);
         return encoded.Any(ca => ca.AsSpan().IndexOf(issuer.RawData) >= 0) ? Read(bundle, folders) : null;
     }
 
+    /// <summary>Returns a policy that trusts the CAs in these files. Parses them only after a change.</summary>
     /// <param name="folders">Separated by colons.</param>
     internal static X509ChainPolicy Read(string bundle, string folders)
     {
         var files = FilesIn(bundle, folders);
         (string Path, DateTime)[] versions = [.. files.SelectMany(file => ReadOrEmpty(() => new[] { VersionOf(file) })).Distinct()];
-        if (_lastParsed is not { } last || !last.Versions.SequenceEqual(versions))
+        if (_lastParsed is not { } parsed || !parsed.Versions.SequenceEqual(versions))
         {
-            last = new(versions, [.. BlocksIn(versions.Select(file => file.Path)).SelectMany(ParseOrNone)]);
-            _lastParsed = last;
+            parsed = new(versions, [.. BlocksIn(versions.Select(file => file.Path)).SelectMany(ParseOrNone)]);
+            _lastParsed = parsed;
         }
 
         var policy = PrivateCa.Policy(pem: "");
-        policy.CustomTrustStore.AddRange(last.Certificates);
+        policy.CustomTrustStore.AddRange(parsed.Certificates);
         return policy;
     }
 
@@ -83,14 +84,14 @@ public static partial class MachineCas
     private static string[] BlocksOf(ReadOnlySpan<char> text)
     {
         List<string> blocks = [];
-        while (PemEncoding.TryFind(text, out var found))
+        while (PemEncoding.TryFind(text, out var fields))
         {
-            if (text[found.Label] is "CERTIFICATE")
+            if (text[fields.Label] is "CERTIFICATE")
             {
-                blocks.Add(text[found.Base64Data].ToString());
+                blocks.Add(text[fields.Base64Data].ToString());
             }
 
-            text = text[found.Location.End..];
+            text = text[fields.Location.End..];
         }
 
         return [.. blocks];

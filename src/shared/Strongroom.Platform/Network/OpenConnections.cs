@@ -52,7 +52,7 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
     /// <param name="close">Closes this connection. Called at most once, possibly after the connection has ended. Must not throw.</param>
     public Connection? Admit(Action close, string address = "")
     {
-        Connection? oldest = null;
+        Connection? oldestIdle = null;
         var added = new Connection(this, address, close);
         lock (_gate)
         {
@@ -61,22 +61,22 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
             var lacksDescriptors = hasLargeShare && Volatile.Read(ref _countInProcess) >= OpenFiles.Max / 3 * 2;
             if (isAddressFull || _count >= max || lacksDescriptors)
             {
-                oldest = _idle.FirstOrDefault(idle => !isAddressFull || idle.Address == address);
-                if (oldest is null)
+                oldestIdle = _idle.FirstOrDefault(idle => !isAddressFull || idle.Address == address);
+                if (oldestIdle is null)
                 {
                     _refused++;
                     return null;
                 }
 
                 _evicted++;
-                oldest.Dispose(); // only removes it here; it is closed outside the lock
+                oldestIdle.Dispose(); // only removes it here; it is closed outside the lock
             }
 
             Count(address, +1);
             added.EndRequest(); // marks it as idle
         }
 
-        oldest?.Close();
+        oldestIdle?.Close();
         return added;
     }
 
@@ -120,6 +120,7 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
             }
         }
 
+        /// <summary>Marks the connection as idle, so that it may be closed to make room.</summary>
         public void EndRequest()
         {
             lock (_all._gate)

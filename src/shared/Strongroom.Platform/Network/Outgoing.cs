@@ -108,13 +108,13 @@ public sealed class Outgoing
         }
     }
 
-    /// <summary>Returns twice the time of the last handshake, within the limits.</summary>
+    /// <summary>Returns twice the last handshake's time, capped at 4 s, but never less than the usual limit.</summary>
     internal static TimeSpan HandshakeLimit(TimeSpan usual, TimeSpan last) =>
         TimeSpan.FromTicks(Math.Max(usual.Ticks, Math.Min(2 * last.Ticks, MaxGrownLimit.Ticks)));
 
     private async Task ShakeHandsAsync(SslStream stream, SslClientAuthenticationOptions options, CancellationToken cancel)
     {
-        var limit = HandshakeLimit(ConnectWithin, new(Volatile.Read(ref _lastHandshake)));
+        var limit = HandshakeLimit(ConnectWithin, TimeSpan.FromTicks(Volatile.Read(ref _lastHandshake)));
         var began = Stopwatch.GetTimestamp();
         using var deadline = new AnswerDeadline(limit, cancel);
         try
@@ -127,15 +127,15 @@ public sealed class Outgoing
         }
     }
 
-    private async Task<NetworkStream> ConnectToAsync(IPEndPoint place, CancellationToken cancel)
+    private async Task<NetworkStream> ConnectToAsync(IPEndPoint address, CancellationToken cancel)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            // The kernel accepts a connection without the other process, so this limit is the same on an overloaded machine.
+            // The peer's kernel accepts connections by itself, so this limit need not grow on an overloaded machine.
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             deadline.CancelAfter(ConnectWithin);
-            await InTimeAsync(socket.ConnectAsync(place, deadline.Token).AsTask(), "connection", ConnectWithin, cancel).ConfigureAwait(false);
+            await InTimeAsync(socket.ConnectAsync(address, deadline.Token).AsTask(), "connection", ConnectWithin, cancel).ConfigureAwait(false);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch

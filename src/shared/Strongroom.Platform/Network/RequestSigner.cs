@@ -30,11 +30,11 @@ public sealed class RequestSigner(string accessKeyId, string secret, string regi
         ];
         headers.RemoveAll(header => header.Value is null);
         var names = string.Join(';', headers.Select(header => header.Name.ToLowerInvariant()));
-        var lines = string.Concat(headers.Select(header => $"{header.Name.ToLowerInvariant()}:{header.Value}\n"));
-        var canonical = Encoding.UTF8.GetBytes($"POST\n{url.AbsolutePath}\n\n{lines}\n{names}\n{Hash(body)}");
+        var headerLines = string.Concat(headers.Select(header => $"{header.Name.ToLowerInvariant()}:{header.Value}\n"));
+        var canonical = Encoding.UTF8.GetBytes($"POST\n{url.AbsolutePath}\n\n{headerLines}\n{names}\n{Hash(body)}");
         var scope = $"{time[..8]}/{region}/{service}/aws4_request";
-        var signed = Encoding.UTF8.GetBytes($"{Algorithm}\n{time}\n{scope}\n{Hash(canonical)}");
-        var signature = Convert.ToHexStringLower(HMACSHA256.HashData(RequestSigningKey.Derive(secret, time[..8], region, service), signed));
+        var stringToSign = Encoding.UTF8.GetBytes($"{Algorithm}\n{time}\n{scope}\n{Hash(canonical)}");
+        var signature = Convert.ToHexStringLower(HMACSHA256.HashData(RequestSigningKey.Derive(secret, time[..8], region, service), stringToSign));
 
         var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = new ByteArrayContent(body) };
         request.Content.Headers.ContentType = new(type ?? "application/json");

@@ -38,5 +38,5 @@ public static class ReplacedCode
                 .Order(StringComparer.Ordinal),
         ];
 
-    private static bool IsFile(string path) => !Array.Exists(WithoutFile, beginning => path.StartsWith(beginning, StringComparison.Ordinal));
+    private static bool IsFile(string path) => !Array.Exists(WithoutFile, prefix => path.StartsWith(prefix, StringComparison.Ordinal));
 }

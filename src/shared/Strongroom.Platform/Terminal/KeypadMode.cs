@@ -12,8 +12,8 @@ public static class KeypadMode
     /// <summary>Call this before the program uses the console or starts a thread.</summary>
     public static void LeaveUnchanged()
     {
-        var kind = Environment.GetEnvironmentVariable(Variable);
-        if ((Console.IsInputRedirected && Console.IsOutputRedirected) || kind is null or "" or "dumb")
+        var terminalType = Environment.GetEnvironmentVariable(Variable);
+        if ((Console.IsInputRedirected && Console.IsOutputRedirected) || terminalType is null or "" or "dumb")
         {
             return;
         }
@@ -25,6 +25,6 @@ public static class KeypadMode
         }
 
         // Colours and child processes depend on the real value.
-        Environment.SetEnvironmentVariable(Variable, kind);
+        Environment.SetEnvironmentVariable(Variable, terminalType);
     }
 }

@@ -15,13 +15,13 @@ public sealed class SecretLine : IDisposable
     {
         _text = text;
         _saved = saved;
-        var lineEnd = text switch
+        var lineEndLength = text switch
         {
             [.., (byte)'\r', (byte)'\n'] => 2,
             [.., (byte)'\r' or (byte)'\n'] => 1,
             _ => 0,
         };
-        Text = text.AsMemory(0, text.Length - lineEnd);
+        Text = text.AsMemory(0, text.Length - lineEndLength);
         var lineFeed = saved.AsSpan().IndexOf((byte)'\n');
         SavedBytes = saved.AsMemory(0, lineFeed < 0 ? saved.Length : lineFeed);
     }
@@ -45,11 +45,11 @@ public sealed class SecretLine : IDisposable
     {
         ArgumentNullException.ThrowIfNull(input);
 
-        // A letter needs at most twice as many bytes in UTF-16 as in UTF-8. Mark and line end need up to six.
-        var room = GC.AllocateUninitializedArray<byte>((2 * longest) + 6, pinned: true);
+        // UTF-16 needs at most twice the bytes of UTF-8. The byte-order mark and the line end need up to six.
+        var buffer = GC.AllocateUninitializedArray<byte>((2 * longest) + 6, pinned: true);
         var length = 0;
-        using var clearedOnExit = new ClearedBytes(room);
-        while (!EndsWithLineFeed(room.AsSpan(0, length)))
+        using var clearedOnExit = new ClearedBytes(buffer);
+        while (!EndsWithLineFeed(buffer.AsSpan(0, length)))
         {
             var next = input.ReadByte();
             if (next < 0)
@@ -57,16 +57,16 @@ public sealed class SecretLine : IDisposable
                 break;
             }
 
-            if (length == room.Length)
+            if (length == buffer.Length)
             {
                 return null;
             }
 
-            room[length++] = (byte)next;
+            buffer[length++] = (byte)next;
         }
 
         var saved = GC.AllocateUninitializedArray<byte>(length, pinned: true);
-        room.AsSpan(0, length).CopyTo(saved);
+        buffer.AsSpan(0, length).CopyTo(saved);
         var line = new SecretLine(SavedText.ToUtf8(saved), saved);
         if (line.Text.Length <= longest)
         {

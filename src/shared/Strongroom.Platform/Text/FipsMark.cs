@@ -10,7 +10,7 @@ public static class FipsMark
     /// <summary>The name of the HSM's counter.</summary>
     public const string Counter = "strongroom_fips_module_mark";
 
-    /// <summary>Reads the module's configuration, which contains the module's checksum.</summary>
+    /// <summary>Hashes the arguments and the configuration file, which contains the module's checksum.</summary>
     /// <exception cref="IOException">The configuration can't be read.</exception>
     public static ulong Of(string module, string configuration, int? certificate) =>
         BinaryPrimitives.ReadUInt32LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{module}\n{certificate}\n{File.ReadAllText(configuration)}")));

@@ -16,13 +16,13 @@ internal static partial class JsonFault
 
     private static string Cause(JsonException error)
     {
-        var names = Quoted().Matches(error.Message).Select(name => name.Groups[1].Value).ToArray();
+        var quoted = Quoted().Matches(error.Message).Select(name => name.Groups[1].Value).ToArray();
         var member = error.Path?.TrimStart('$', '.') is { Length: > 0 } path ? $"\"{path}\"" : "the file";
         bool Says(string words) => error.Message.Contains(words, StringComparison.Ordinal);
         return error.Message switch
         {
-            _ when Says("could not be mapped") => $"unknown member \"{names[0]}\"",
-            _ when Says("missing required") => $"\"{names[^1]}\" is missing",
+            _ when Says("could not be mapped") => $"unknown member \"{quoted[0]}\"",
+            _ when Says("missing required") => $"\"{quoted[^1]}\" is missing",
             _ when Says("null values") => $"{member} can't be null",
             _ when Says("could not be converted") => $"{member} has a value of the wrong type",
             _ when Says("does not contain any JSON") => "the file is empty",

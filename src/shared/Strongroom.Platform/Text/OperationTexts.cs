@@ -43,9 +43,9 @@ public static class OperationTexts
         var rest = operationText.AsSpan();
         while (!rest.IsEmpty)
         {
-            Utf8.FromUtf16(rest, buffer, out var fitting, out _);
-            parts.Add(rest[..fitting].ToString());
-            rest = rest[fitting..];
+            Utf8.FromUtf16(rest, buffer, out var charsThatFit, out _);
+            parts.Add(rest[..charsThatFit].ToString());
+            rest = rest[charsThatFit..];
         }
 
         var hash = Convert.ToHexStringLower(SHA256.HashData(bytes));
@@ -98,7 +98,7 @@ public static class OperationTexts
     public static string FingerprintOfNewAdmin(ReadOnlySpan<byte> encrypted) =>
         string.Join('-', Convert.ToHexStringLower(SHA256.HashData(encrypted), 0, 12).Chunk(4).Select(digits => new string(digits)));
 
-    /// <summary>The job that renews certificates. It names none, because the admin who has the CAs creates them while approving it.</summary>
+    /// <summary>The renewal job's text. It lists no certificates: the CAs' admin creates them on approval.</summary>
     public static string RenewCertificates(IEnumerable<string> hsms, bool withCluster) =>
         $"{JobBeginning}renew the certificates of {string.Join(", ", hsms)}{(withCluster ? " and of the cluster" : "")}, with the same keys and CAs";
 
@@ -136,7 +136,7 @@ public static class OperationTexts
 
     /// <summary>Returns the target of a change of a password, which can also remove the user's public key.</summary>
     public static string PasswordTarget(string user, bool approvalKey, bool secondFactor) =>
-        RemovedKeys(approvalKey, secondFactor) is { } more ? $"{user}, and {more}" : user;
+        RemovedKeys(approvalKey, secondFactor) is { } removal ? $"{user}, and {removal}" : user;
 
     /// <summary>Returns the text for the removal of a user's keys, or null if none is removed.</summary>
     public static string? RemovedKeys(bool approvalKey, bool secondFactor) =>

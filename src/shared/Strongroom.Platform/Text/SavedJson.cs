@@ -63,7 +63,7 @@ public static class SavedJson
         }
     }
 
-    // Callers add the name of the file, so the message here does not contain it.
+    // Throws if the file is not UTF-8 or UTF-16. The message omits the file's name, which callers add.
     private static string TextOf(string path)
     {
         var saved = File.ReadAllBytes(path);

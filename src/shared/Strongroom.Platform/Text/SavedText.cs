@@ -17,8 +17,8 @@ public static class SavedText
     /// <returns>a new pinned array, so that the runtime makes no copies. If the text is secret, the caller must clear it</returns>
     public static byte[] ToUtf8(ReadOnlySpan<byte> saved)
     {
-        var (encoding, mark) = EncodingOf(saved);
-        var text = saved[mark..];
+        var (encoding, bomLength) = EncodingOf(saved);
+        var text = saved[bomLength..];
         if (encoding == Utf8)
         {
             var copy = GC.AllocateUninitializedArray<byte>(text.Length, pinned: true);
@@ -26,17 +26,17 @@ public static class SavedText
             return copy;
         }
 
-        Span<char> letters = GC.AllocateUninitializedArray<char>(encoding.GetMaxCharCount(text.Length), pinned: true);
+        Span<char> chars = GC.AllocateUninitializedArray<char>(encoding.GetMaxCharCount(text.Length), pinned: true);
         try
         {
-            letters = letters[..encoding.GetChars(text, letters)];
-            var converted = GC.AllocateUninitializedArray<byte>(Utf8.GetByteCount(letters), pinned: true);
-            Utf8.GetBytes(letters, converted);
+            chars = chars[..encoding.GetChars(text, chars)];
+            var converted = GC.AllocateUninitializedArray<byte>(Utf8.GetByteCount(chars), pinned: true);
+            Utf8.GetBytes(chars, converted);
             return converted;
         }
         finally
         {
-            letters.Clear();
+            chars.Clear();
         }
     }
 
@@ -89,7 +89,7 @@ public static class SavedText
     /// <summary>Returns why a text is neither UTF-8 nor UTF-16, or null if it is one of them.</summary>
     public static string? FaultOf(ReadOnlySpan<byte> saved) => TextFault.Find(saved);
 
-    // Mark is the length of the byte-order mark. Without one, a zero byte shows UTF-16, as no text contains U+0000.
+    // Mark is the byte-order mark's length. Without a mark, a zero byte means UTF-16, because no text contains U+0000.
     internal static (Encoding Encoding, int Mark) EncodingOf(ReadOnlySpan<byte> saved) =>
         saved switch
         {
@@ -103,8 +103,8 @@ public static class SavedText
 
     internal static string Decode(byte[] saved)
     {
-        var (encoding, mark) = EncodingOf(saved);
-        return encoding.GetString(saved.AsSpan(mark));
+        var (encoding, bomLength) = EncodingOf(saved);
+        return encoding.GetString(saved.AsSpan(bomLength));
     }
 
     private static FileStream OpenUnbuffered(string path) => File.Open(path, new FileStreamOptions { BufferSize = 0 });

@@ -22,8 +22,8 @@ internal static class TextFault
             return "it is UTF-32. Save it as UTF-8 and try again.";
         }
 
-        var (encoding, mark) = SavedText.EncodingOf(saved);
-        var text = saved[mark..];
+        var (encoding, bomLength) = SavedText.EncodingOf(saved);
+        var text = saved[bomLength..];
         if (encoding is not UTF8Encoding)
         {
             return OfUtf16(text, encoding);
@@ -41,11 +41,11 @@ internal static class TextFault
         }
 
         // These five bytes are not used by Windows-1252, but are letters in the code pages of DOS.
-        var likely = text[at] is 0x81 or 0x8D or 0x8F or 0x90 or 0x9D ? "a DOS code page" : "Windows-1252 (\"ANSI\")";
+        var likelyEncoding = text[at] is 0x81 or 0x8D or 0x8F or 0x90 or 0x9D ? "a DOS code page" : "Windows-1252 (\"ANSI\")";
         var wrongByte = $"byte 0x{text[at]:X2} {Place(Encoding.UTF8.GetString(text[..at]))}";
         return text.Contains((byte)0)
             ? $"it is not a text: it contains zero bytes, and {wrongByte} is not UTF-8."
-            : $"{wrongByte} is not UTF-8. It was probably saved in {likely}. Save it as UTF-8 and try again.";
+            : $"{wrongByte} is not UTF-8. It was probably saved in {likelyEncoding}. Save it as UTF-8 and try again.";
     }
 
     private static string? OfUtf16(ReadOnlySpan<byte> text, Encoding encoding)
@@ -55,14 +55,14 @@ internal static class TextFault
             return "it looks like UTF-16, but has an odd number of bytes. Save it as UTF-8 and try again.";
         }
 
-        ReadOnlySpan<char> letters = encoding.GetString(text);
-        for (var at = 0; at < letters.Length; at++)
+        ReadOnlySpan<char> decoded = encoding.GetString(text);
+        for (var at = 0; at < decoded.Length; at++)
         {
             var bytes = text[(2 * at)..];
             var unit = encoding == Encoding.Unicode ? BinaryPrimitives.ReadUInt16LittleEndian(bytes) : BinaryPrimitives.ReadUInt16BigEndian(bytes);
-            if (letters[at] != unit)
+            if (decoded[at] != unit) // The decoder has replaced an unpaired surrogate.
             {
-                return $"it looks like UTF-16, but has half a character {Place(letters[..at])}. Save it as UTF-8 and try again.";
+                return $"it looks like UTF-16, but has half a character {Place(decoded[..at])}. Save it as UTF-8 and try again.";
             }
         }
 

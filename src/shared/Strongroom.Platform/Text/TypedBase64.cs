@@ -8,19 +8,20 @@ public static class TypedBase64
 {
     private const string Alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
+    /// <summary>Decodes the text, and ignores the unused bits of its last character.</summary>
     /// <exception cref="FormatException">The text is not base64.</exception>
     public static byte[] Decode(string text)
     {
-        var last = text.AsSpan().LastIndexOfAnyExcept("= \t\r\n");
-        var padding = text.AsSpan(last + 1).Count('=');
-        var value = last < 0 ? -1 : Alphabet.IndexOf(text[last], StringComparison.Ordinal);
+        var lastIndex = text.AsSpan().LastIndexOfAnyExcept("= \t\r\n");
+        var padding = text.AsSpan(lastIndex + 1).Count('=');
+        var lastDigit = lastIndex < 0 ? -1 : Alphabet.IndexOf(text[lastIndex], StringComparison.Ordinal);
         var unusedBits = padding switch
         {
             1 => 0b11,
             2 => 0b1111,
             _ => 0,
         };
-        if (value < 0 || (value & unusedBits) == 0)
+        if (lastDigit < 0 || (lastDigit & unusedBits) == 0)
         {
             return Convert.FromBase64String(text);
         }
@@ -28,7 +29,7 @@ public static class TypedBase64
         var corrected = text.ToCharArray();
         try
         {
-            corrected[last] = Alphabet[value & ~unusedBits];
+            corrected[lastIndex] = Alphabet[lastDigit & ~unusedBits];
             return Convert.FromBase64CharArray(corrected, 0, corrected.Length);
         }
         finally

@@ -28,9 +28,10 @@ public static class TypedText
         {
             // The conversion stops at an unpaired surrogate. Keep it, because replacing it would make different texts equal.
             Utf8.FromUtf16(rest, bytes, out var read, out var written, replaceInvalidSequences: false);
-            var next = Math.Min(read + 1, rest.Length);
-            result.Append(Encoding.UTF8.GetString(composed, 0, Compose(bytes.AsSpan(0, written), composed))).Append(rest[read..next]);
-            rest = rest[next..];
+            var composedLength = Compose(bytes.AsSpan(0, written), composed);
+            var afterSurrogate = Math.Min(read + 1, rest.Length);
+            result.Append(Encoding.UTF8.GetString(composed, 0, composedLength)).Append(rest[read..afterSurrogate]);
+            rest = rest[afterSurrogate..];
         }
 
         return result.ToString();
@@ -83,7 +84,7 @@ public static class TypedText
         }
     }
 
-    /// <summary>Whether UTF-8 has U+FFFD for wrongly encoded letters. That would make passwords equal.</summary>
+    /// <summary>Whether a decoder has replaced characters with U+FFFD, which makes different passwords equal.</summary>
     public static bool HasLostLetters(ReadOnlySpan<byte> secret) => secret.IndexOf("\uFFFD"u8) >= 0;
 
     private static byte[] Normalize(ReadOnlySpan<byte> secret, Func<ReadOnlySpan<byte>, Span<byte>, int> compose)

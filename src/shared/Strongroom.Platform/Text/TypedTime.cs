@@ -26,8 +26,8 @@ public static class TypedTime
     public static DateTimeOffset? ParseEnd(string text, DateTimeOffset now)
     {
         var time = Parse(text, now);
-        var isDay = ParseSeconds(text) is null && !text.Contains(':', StringComparison.Ordinal) && time?.TimeOfDay == TimeSpan.Zero;
-        return isDay && DateTimeOffset.MaxValue - time > TimeSpan.FromDays(1) ? time + TimeSpan.FromDays(1) : time;
+        var isBareDate = ParseSeconds(text) is null && !text.Contains(':', StringComparison.Ordinal) && time?.TimeOfDay == TimeSpan.Zero;
+        return isBareDate && DateTimeOffset.MaxValue - time > TimeSpan.FromDays(1) ? time + TimeSpan.FromDays(1) : time;
     }
 
     /// <summary>Returns the seconds of a duration such as 90s, 15m, 24h or 7d, or null for any other text. They may exceed a <see cref="TimeSpan"/>.</summary>

@@ -96,8 +96,8 @@ internal static class Unicode17
 
     private static int CompositeOf(int first, int second)
     {
-        var recent = Array.Find(Composites, row => (row.First, row.Second) == (first, second)).Composite; // 0 if none
-        return recent != 0 ? recent : Unistring.CompositeOf(first, second);
+        var fromTable = Array.Find(Composites, row => row.First == first && row.Second == second).Composite;
+        return fromTable != 0 ? fromTable : Unistring.CompositeOf(first, second); // Both give 0 if there is none.
     }
 
     private static int ClassOf(int letter) =>

@@ -6,14 +6,11 @@ public sealed class UnreadableTextException : IOException
     /// <summary>Creates the exception without a cause.</summary>
     public UnreadableTextException() { }
 
-    /// <summary>Creates the exception.</summary>
-    /// <param name="message">what is wrong, where, and how to fix it</param>
+    /// <summary>The message says what is wrong, where, and how to fix it.</summary>
     public UnreadableTextException(string message)
         : base(message) { }
 
-    /// <summary>Creates the exception.</summary>
-    /// <param name="message">what is wrong, where, and how to fix it</param>
-    /// <param name="innerException">the cause</param>
+    /// <summary>The message says what is wrong, where, and how to fix it.</summary>
     public UnreadableTextException(string message, Exception innerException)
         : base(message, innerException) { }
 }

@@ -37,7 +37,7 @@ public sealed class AnswerDeadline : IDisposable
         _source = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         Token = _source.Token;
 
-        // A timer can't divide a limit of zero, or an infinite one.
+        // The limit is counted in steps that shrink under load. A tiny or infinite limit can't be divided.
         var isStepped = readShare is not null && limit.TotalMilliseconds >= Steps;
         _readShare = isStepped ? readShare! : () => 1;
         _stepsLeft = isStepped ? Steps : 1;
@@ -68,7 +68,7 @@ public sealed class AnswerDeadline : IDisposable
         where TSilence : Exception
     {
         ArgumentNullException.ThrowIfNull(query);
-        TSilence? earlier = null;
+        TSilence? lastTimeout = null;
         while (true)
         {
             try
@@ -77,12 +77,12 @@ public sealed class AnswerDeadline : IDisposable
             }
             catch (TSilence silence) when (silence.GetBaseException() is not SocketException && TakeLostSteps() >= 1)
             {
-                earlier = silence; // The machine was overloaded, so the loop repeats the query.
+                lastTimeout = silence; // The machine was overloaded, so the loop repeats the query.
             }
-            catch (OperationCanceledException) when (earlier is not null && IsOver)
+            catch (OperationCanceledException) when (lastTimeout is not null && IsOver)
             {
-                // Unlike the cancellation, the earlier exception names the process that is silent.
-                throw earlier;
+                // Unlike the cancellation, the query's own exception names the process that did not answer.
+                throw lastTimeout;
             }
         }
     }

@@ -92,6 +92,12 @@ public static class Background
     {
         var pause = (long)interval.TotalMilliseconds;
         var grid = Math.Min(pause, 1000);
-        return grid <= 0 ? interval : TimeSpan.FromMilliseconds(((nowMs + pause + (grid / 2)) / grid * grid) - nowMs);
+        if (grid <= 0)
+        {
+            return interval;
+        }
+
+        var roundedEnd = (nowMs + pause + (grid / 2)) / grid * grid;
+        return TimeSpan.FromMilliseconds(roundedEnd - nowMs);
     }
 }

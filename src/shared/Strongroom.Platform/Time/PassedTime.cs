@@ -100,14 +100,13 @@ public sealed class PassedTime
     {
         try
         {
-            DurableFile.Replace(path, JsonSerializer.SerializeToUtf8Bytes(_record, TimeJson.Default.TimeRecord), OwnerOnly);
+            var json = JsonSerializer.SerializeToUtf8Bytes(_record, TimeJson.Default.TimeRecord);
+            DurableFile.Replace(path, json, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
-        catch (Exception full) when (full is IOException or UnauthorizedAccessException) { }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException) { }
 
         _written = _record;
     }
-
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     // Returns the last write time in the file's folder. Earlier releases wrote no time record, only other files.
     private static DateTimeOffset? NewestBeside(string path) =>

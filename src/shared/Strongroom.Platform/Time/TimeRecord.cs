@@ -38,10 +38,7 @@ public sealed record TimeRecord(
     /// <summary>A machine whose clock has no battery gets the time from the network after it starts.</summary>
     private static readonly TimeSpan ClockIsSetWithin = TimeSpan.FromHours(1);
 
-    /// <summary>
-    /// While the deployment runs, it calls Look at least this often. If there was no call for longer, that time does not help to count time
-    /// between boots.
-    /// </summary>
+    /// <summary>A running deployment calls Look at least this often. Longer gaps don't reduce Owed further.</summary>
     private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(10);
 
     /// <summary>The time that has certainly passed.</summary>
@@ -58,14 +55,14 @@ public sealed record TimeRecord(
         return new(CurrentFormat, boot, uptime, wall, Booted: start, Reached: wall, Owed: wall - start, jumps);
     }
 
-    /// <summary>Returns the record with the present values of the clocks.</summary>
+    /// <summary>Advances the record to the clocks' values. Downtime is first owed, then counted gradually.</summary>
     public TimeRecord Look(Guid boot, TimeSpan uptime, DateTimeOffset wall)
     {
         var isSameBoot = boot == Boot;
 
         // After a restart, or in a copy on another machine, only the wall clock shows how much time has passed.
-        var ran = isSameBoot ? Max(uptime - Uptime, TimeSpan.Zero) : TimeSpan.Zero;
-        var reached = Reached + ran;
+        var uptimeSinceLook = isSameBoot ? Max(uptime - Uptime, TimeSpan.Zero) : TimeSpan.Zero;
+        var reached = Reached + uptimeSinceLook;
         var owed = Owed;
         var booted = isSameBoot ? Booted : Reached;
 
@@ -81,7 +78,7 @@ public sealed record TimeRecord(
             owed += uncounted;
         }
 
-        var caughtUp = isSameBoot ? Min(owed, Min(ran, MaxPause) * CatchUp) : TimeSpan.Zero;
+        var caughtUp = isSameBoot ? Min(owed, Min(uptimeSinceLook, MaxPause) * CatchUp) : TimeSpan.Zero;
         var newestUptime = isSameBoot ? Max(uptime, Uptime) : uptime;
         var jumps = RecordJump(reached, wall - reached);
         return new(CurrentFormat, boot, newestUptime, wall, Min(booted, reached), reached, owed - caughtUp, jumps);
@@ -129,8 +126,8 @@ public sealed record TimeRecord(
         return Counted - Jumps[0].At + Max(beforeFirstCall, TimeSpan.Zero);
     }
 
-    // Adds a change of the wall clock, which happened at an unknown time since the last call. The earliest possible time is used, so that
-    // no date is missing that the clock has shown since.
+    // Returns the jumps, with a new one if the wall clock's offset has changed since the last call. The new jump gets
+    // the earliest possible time, so that it covers every date that the clock has shown since.
     private ClockJump[] RecordJump(DateTimeOffset reached, TimeSpan ahead)
     {
         var pastJumps = Jumps.Length > 1 && Jumps[^1].At > reached ? [Jumps[0], .. Jumps.Skip(1).Where(jump => jump.At <= reached)] : Jumps;

@@ -24,7 +24,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
     private readonly EtcdLocation _location = new([], Name: "", ca, certificate, key);
     private readonly ConcurrentDictionary<string, MemberConnection> _connections = new(StringComparer.Ordinal);
 
-    /// <returns>Null if the member does not answer.</returns>
+    /// <summary>Returns the member's status, or null if the member does not answer.</summary>
     public async Task<MemberStatus?> FindStatusAsync(string member, CancellationToken cancel)
     {
         try
@@ -47,7 +47,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
     /// <summary>Lists the members. Only a voter that reaches a majority answers, so the list is not outdated.</summary>
     public async Task<ListedMember[]> ListAsync(string voter, CancellationToken cancel)
     {
-        // Before 3.5, a member lists what it knows. After this read, it knows everything that was committed.
+        // Before etcd 3.5, a member's list can be outdated. This read makes the member apply all commits first.
         await CallAsync(
             voter,
             (etcd, options) => etcd.Records.RangeAsync(new() { Key = ByteString.CopyFromUtf8("/") }, options.WithHeaders(EtcdMembers.RequireLeader)),
@@ -107,10 +107,10 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
         }
     }
 
-    private async Task<T> CallAsync<T>(string address, Func<MemberConnection, CallOptions, AsyncUnaryCall<T>> call, TimeSpan within, CancellationToken cancel)
+    private async Task<T> CallAsync<T>(string address, Func<MemberConnection, CallOptions, AsyncUnaryCall<T>> call, TimeSpan limit, CancellationToken cancel)
     {
         var member = _connections.GetOrAdd(address, _ => new(address, _location));
-        using var deadline = new AnswerDeadline(within, cancel);
+        using var deadline = new AnswerDeadline(limit, cancel);
         try
         {
             return await call(member, new CallOptions(cancellationToken: deadline.Token)).ResponseAsync;
@@ -121,7 +121,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
         }
         catch (OperationCanceledException late) when (!cancel.IsCancellationRequested)
         {
-            throw new StoreAwayException($"etcd at {address}: {member.ExplainSilence(within)}", late);
+            throw new StoreAwayException($"etcd at {address}: {member.ExplainSilence(limit)}", late);
         }
     }
 }

@@ -28,19 +28,19 @@ public sealed class EtcdGate(string location, long? maxUsedBytes = null) : IDisp
     public async Task AnswerAsync(Socket connection, CancellationToken stop)
     {
         using var stream = new NetworkStream(connection);
-        using var leaving = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        using var callEnd = CancellationTokenSource.CreateLinkedTokenSource(stop);
         try
         {
             var call = await GateFrames.ReadAsync(stream, GateRules.Parser, MaxCallLength, stop);
-            var callerLeft = stream.ReadAsync(new byte[1], leaving.Token).AsTask(); // completes at a disconnect
-            var answering = AnswerAsync(call, stream, leaving.Token);
+            var callerLeft = stream.ReadAsync(new byte[1], callEnd.Token).AsTask(); // completes at a disconnect
+            var answering = AnswerAsync(call, stream, callEnd.Token);
             await Task.WhenAny(answering, callerLeft);
-            await leaving.CancelAsync();
+            await callEnd.CancelAsync();
             await Task.WhenAll(answering, callerLeft);
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException)
         {
-            // Nobody waits for an answer.
+            // The caller has disconnected or sent an invalid frame, or the gate stops. No answer is needed.
         }
     }
 

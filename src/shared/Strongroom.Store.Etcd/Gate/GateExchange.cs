@@ -61,7 +61,7 @@ internal sealed class GateExchange<TRequest, TResponse>(string socket, string me
 
     public void Dispose() => _stream?.Dispose();
 
-    private static (GateCall Call, MessageParser OfResponse) Wrap(TRequest request) =>
+    private static (GateCall Call, MessageParser ResponseParser) Wrap(TRequest request) =>
         request switch
         {
             RangeRequest range => (new() { Range = range }, RangeResponse.Parser),
@@ -76,6 +76,6 @@ internal sealed class GateExchange<TRequest, TResponse>(string socket, string me
     private GateException Silent(bool didNothing)
     {
         var why = $"the control plane does not answer at {socket}";
-        return new(StatusCode.Unavailable, why, new(why, didNothing, Lasts: false));
+        return new(StatusCode.Unavailable, why, new MemberFailure(why, didNothing, Lasts: false));
     }
 }

@@ -14,10 +14,12 @@ internal sealed class GateQuota(long maxUsedBytes)
 
     private long _uncheckedBytes = CheckAfterBytes;
 
+    /// <summary>Counts the bytes that the transaction stores, and checks etcd's size after each 16 MiB.</summary>
     /// <exception cref="RpcException">There is no room, or the member does not answer.</exception>
     public async Task RequireRoomAsync(TxnRequest txn, MemberConnection member, CallOptions options)
     {
-        var bytes = txn.Success.Concat(txn.Failure).Where(operation => operation.RequestPut is not null).Sum(put => put.CalculateSize() + PageBytes);
+        var puts = txn.Success.Concat(txn.Failure).Where(operation => operation.RequestPut is not null);
+        var bytes = puts.Sum(put => put.CalculateSize() + PageBytes);
         if (bytes == 0 || Interlocked.Add(ref _uncheckedBytes, bytes) < CheckAfterBytes)
         {
             return;

@@ -31,15 +31,13 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     /// <summary>Whether this decision covers the rollback in <paramref name="asked"/>, apart from damage.</summary>
     internal bool Answers(Acceptance asked) => asked == OfAge || (asked.Anchor == Anchor && asked.Head != Head && IsFor(asked.Head));
 
-    /// <summary>
-    /// The damaged records that the admins agreed to give up. Each has a line with its path, a space and the SHA-256 of its damaged bytes. Empty: none.
-    /// </summary>
+    /// <summary>The damaged records that admins gave up: a line "PATH SHA-256" for each. Empty if none.</summary>
     public string Damaged { get; init; } = "";
 
     /// <summary>The paths of these records.</summary>
     public IReadOnlyList<string> DamagedPaths => [.. Damaged.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line[..line.LastIndexOf(' ')])];
 
-    /// <summary>The part of the decision that concerns only the store's age.</summary>
+    /// <summary>The part of the decision that concerns only the rollback.</summary>
     internal Acceptance OfAge => this with { Damaged = "" };
 
     /// <summary>The decision to serve the store at its head, although its history lacks the missing head.</summary>
@@ -65,9 +63,9 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
             var head = HeadId.Read(reader);
             return Of(anchor, head) with { Damaged = format == FormatWithDamage ? reader.ReadTextString() : "" };
         }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
+        catch (Exception malformed) when (malformed is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
         {
-            throw new FormatException($"not an acceptance ({broken.Message})", broken);
+            throw new FormatException($"not an acceptance ({malformed.Message})", malformed);
         }
     }
 
@@ -82,11 +80,12 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     public byte[] Encode()
     {
         var cbor = new CborWriter(CborConformanceMode.Canonical);
-        cbor.WriteStartArray(Damaged.Length == 0 ? 7 : 8);
-        cbor.WriteUInt64(Damaged.Length == 0 ? Format : FormatWithDamage);
+        var hasDamage = Damaged.Length > 0;
+        cbor.WriteStartArray(hasDamage ? 8 : 7);
+        cbor.WriteUInt64(hasDamage ? FormatWithDamage : Format);
         new HeadId(Anchor, AnchorHash).Write(cbor);
         new HeadId(Head, HeadHash).Write(cbor);
-        if (Damaged.Length > 0)
+        if (hasDamage)
         {
             cbor.WriteTextString(Damaged);
         }

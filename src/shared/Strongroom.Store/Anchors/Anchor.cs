@@ -62,14 +62,11 @@ public sealed class Anchor : IDisposable
         }
     }
 
-    /// <summary>
-    /// Creates the file for a store that was restored from a backup. It remembers a head that no commit can reach, so that the store needs
-    /// an <see cref="Acceptance"/>.
-    /// </summary>
+    /// <summary>Creates the file for a restored backup. Its head is unreachable, to require an acceptance.</summary>
     /// <param name="epoch">Epoch of the restored head.</param>
     /// <exception cref="IOException">The file exists already.</exception>
     public static Anchor CreateForBackup(string path, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm, ulong epoch) =>
-        CreateAt(path, key, cluster, hsm, new(epoch, ulong.MaxValue), default);
+        CreateAt(path, key, cluster, hsm, new HeadPosition(epoch, ulong.MaxValue), hash: default);
 
     /// <summary>Creates the file of an HSM that joins a cluster. It remembers the head that a member of the cluster reported.</summary>
     /// <exception cref="IOException">The file exists already.</exception>
@@ -169,6 +166,7 @@ public sealed class Anchor : IDisposable
             install();
             _identity = replacement._identity;
             _newest = replacement._newest;
+            // Swap, so that disposing the replacement closes the old file and clears the old key.
             (_file, replacement._file) = (replacement._file, _file);
             (_keys, replacement._keys) = (replacement._keys, _keys);
             (_sealer, replacement._sealer) = (replacement._sealer, _sealer);
@@ -243,8 +241,9 @@ public sealed class Anchor : IDisposable
                 throw new StoreDamagedException(_path, $"slot {index} of the anchor can't be read: {broken.Message}", broken);
             }
         }
-        var newest = slots[0].Count > slots[1].Count ? slots[0] : slots[1];
-        var older = slots[0].Count > slots[1].Count ? slots[1] : slots[0];
+        var newestIndex = slots[0].Count > slots[1].Count ? 0 : 1;
+        var newest = slots[newestIndex];
+        var older = slots[1 - newestIndex];
         var belongTogether = newest.Count == older.Count + 1 && older.Position <= newest.Position;
         return belongTogether
             ? newest

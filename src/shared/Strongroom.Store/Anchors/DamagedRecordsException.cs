@@ -8,7 +8,7 @@ public sealed class DamagedRecordsException(Acceptance acceptable) : UnacceptedS
 {
     private static string Describe(IReadOnlyList<string> paths)
     {
-        var damage = paths is [var only] ? $"The record '{only}' is damaged" : $"{paths.Count} records are damaged: '{string.Join("', '", paths)}'";
+        var damage = paths is [var path] ? $"The record '{path}' is damaged" : $"{paths.Count} records are damaged: '{string.Join("', '", paths)}'";
         var pronoun = paths.Count == 1 ? "it" : "them";
         return $"{damage}. Admins can decide to go on without {pronoun}. It can't be checked then whether all other records are the newest ones.";
     }

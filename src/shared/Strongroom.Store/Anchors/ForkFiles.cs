@@ -21,7 +21,7 @@ public sealed class ForkFiles(string folder)
     /// <summary>The last head of this process's anchor that admins have given up; null if there is none.</summary>
     public HeadId? Abandoned => Read(_abandoned).FirstOrDefault()?.Head;
 
-    /// <summary>Replaces <see cref="Missing"/>. Leaves out the own anchor if it only demands an acceptance.</summary>
+    /// <summary>Replaces <see cref="Missing"/>. Omits this process's anchor if it names no real commit.</summary>
     public void NoteMissing(IEnumerable<WitnessedHead> heads) => Write(_missing, heads.Where(head => head.Head.IsOfCommit || !head.IsOwn));
 
     /// <summary>Records that the store has passed its checks, or that admins have accepted it.</summary>

@@ -51,10 +51,10 @@ public sealed class RollbackException : UnacceptedStoreException
             return $"The store was rolled back: another HSM has seen a newer state, and continues the cluster in epoch {asked.Anchor.Epoch}. The store is at {asked.Head}.";
         }
 
-        var found =
+        var reason =
             asked.Anchor > asked.Head
                 ? "the store is older than this HSM's memory of it"
                 : "the head at the anchor's position is different from the one that this HSM remembers";
-        return $"The store was rolled back: this HSM's anchor is at {asked.Anchor}, the store is at {asked.Head}; {found}.";
+        return $"The store was rolled back: this HSM's anchor is at {asked.Anchor}, the store is at {asked.Head}; {reason}.";
     }
 }

@@ -36,6 +36,7 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
         return state.Index.Find(path)?.Version;
     }
 
+    /// <summary>Makes the change wait for the next batch if this batch writes a record under the prefix.</summary>
     public void DependOnAll(string prefix) => _readPaths.UnionWith(_writtenPaths.Where(path => path.StartsWith(prefix, StringComparison.Ordinal)));
 
     /// <summary>Evaluates a change. Then adds it to the batch, or postpones it. If it writes nothing, it is answered at once.</summary>

@@ -116,12 +116,12 @@ public sealed class Committer : IAsyncDisposable
                         AdvanceAnchor();
                     }
                 }
-                catch (StoreException passing) when (!passing.Fatal)
+                catch (StoreException temporary) when (!temporary.Fatal)
                 {
                     // A caller may send its next change as soon as it has its answer. That change must be tried, not refused with this error.
                     var waiting = _queue.TakeAll();
                     GiveUpUnanswered(); // before the refusals, because these changes may have been committed
-                    waiting.ForEach(pending => pending.Refuse(passing));
+                    waiting.ForEach(pending => pending.Refuse(temporary));
                 }
             }
         }
@@ -146,6 +146,7 @@ public sealed class Committer : IAsyncDisposable
         waitingCallers?.SetResult();
     }
 
+    // Takes the write lock and commits a batch. After a conflict or a lost answer, catches up and tries again.
     private void CommitBatch()
     {
         var writeLock = Blocking.Wait(_store.TakeWriteLockAsync(_stop.Token));
@@ -203,7 +204,7 @@ public sealed class Committer : IAsyncDisposable
         }
     }
 
-    // Commits the next batch. Returns it after a conflict or without an answer, to be tried again. Otherwise null.
+    // Commits the next batch. Returns the batch if it must be repeated (a conflict, or no answer), otherwise null.
     private (BatchBuilder Batch, CommitStatus Status)? TryCommit(IWriteLock writeLock)
     {
         BatchBuilder? builder = null;
@@ -238,8 +239,7 @@ public sealed class Committer : IAsyncDisposable
         }
         catch (StoreFullException) when (builder?.Members.Count > 1)
         {
-            // Some changes need no additional space, for example logins. They must not be refused because a new key in the same batch needs
-            // space.
+            // Changes that need no space, such as logins, must not fail because another one in the batch does.
             _queue.PutBackSingly(builder.Members);
         }
         catch (StoreException refusal) when (!refusal.Fatal && builder is not null)
@@ -268,7 +268,7 @@ public sealed class Committer : IAsyncDisposable
         }
     }
 
-    // Runs on the follower's thread. If the commit is one that the store has not answered, its callers get their answer.
+    // The follower's thread calls this for each commit. If it is an own one whose answer was lost, answers its callers.
     private void AnswerLate(CommitId id, HeadPosition position)
     {
         if (_unanswered.See(id))

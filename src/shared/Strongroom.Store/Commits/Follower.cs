@@ -47,12 +47,11 @@ internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped
         }
         catch (Exception fault)
         {
-            // If this loop ended without notice, the HSM would miss the commits of other HSMs.
             Fail(fault);
         }
     }
 
-    private void Read(TaskCompletionSource read)
+    private void Read(TaskCompletionSource request)
     {
         var before = state.Current;
         try
@@ -60,11 +59,11 @@ internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped
             var onSuccess = Reading();
             state.CatchUp(stop);
             onSuccess();
-            read.SetResult();
+            request.SetResult();
         }
-        catch (StoreException passing) when (!passing.Fatal)
+        catch (StoreException temporary) when (!temporary.Fatal)
         {
-            read.SetException(passing);
+            request.SetException(temporary);
         }
 
         if (!ReferenceEquals(state.Current, before))
@@ -85,7 +84,7 @@ internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped
                     await state.Watch.WaitAsync(stop);
                     await ReadAsync();
                 }
-                catch (StoreException passing) when (!passing.Fatal)
+                catch (StoreException temporary) when (!temporary.Fatal)
                 {
                     await Task.Delay(AwayPause, stop);
                 }
@@ -93,11 +92,10 @@ internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped
         }
         catch (Exception fault)
         {
-            // If this loop ended without notice, the HSM would miss the commits of other HSMs.
             Fail(fault);
         }
     }
 
-    // The store keeps its first cause, so errors that only follow from its stop change nothing.
+    // Stops the store, which would otherwise miss other HSMs' commits. A stopped store keeps its first cause.
     private void Fail(Exception fault) => fail(fault as StoreException ?? new StoreException($"following other HSMs' commits failed: {fault.Message}", fault));
 }

@@ -28,7 +28,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
     /// share, so that they can be deleted like others.</param>
     internal sealed record Result(RecordIndex Index, VerifiedHead Head, Revision At, Revision Compacted, string Damaged);
 
-    /// <summary>One core opens so many records in about a second, and needs less processor time than several.</summary>
+    /// <summary>Smaller stores use one core, which takes up to a second but less processor time.</summary>
     public ulong MinRecordsForAllCores { get; init; } = 100_000;
 
     /// <summary>Makes the scan continue when it finds damaged records whose loss is acceptable.</summary>
@@ -38,16 +38,16 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         return this;
     }
 
-    /// <param name="given">The records that the consumer already has. The scan reports only differences, and reports missing records as
+    /// <param name="delivered">The records that the consumer already has. The scan reports only differences, and reports missing records as
     /// deleted. It changes this index.</param>
-    /// <param name="give">Receives the differences, page by page, before the sum of all records is verified.</param>
+    /// <param name="deliver">Receives the differences, page by page, before the sum of all records is verified.</param>
     /// <exception cref="StoreDamagedException">A record or the sum of all records is wrong.</exception>
-    public async Task<Result> RunAsync(RecordIndex given, Action<List<RecordChange>, HeadPosition> give, CancellationToken cancel)
+    public async Task<Result> RunAsync(RecordIndex delivered, Action<List<RecordChange>, HeadPosition> deliver, CancellationToken cancel)
     {
-        var index = given.Count == 0 ? given : new RecordIndex(); // At the first scan, one index serves as both.
+        var index = delivered.Count == 0 ? delivered : new RecordIndex(); // At the first scan, one index serves as both.
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            if (await Task.Run(() => TryRunAsync(index, given, give, cancel), cancel) is { } result)
+            if (await Task.Run(() => TryRunAsync(index, delivered, deliver, cancel), cancel) is { } result)
             {
                 return result;
             }
@@ -65,7 +65,13 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
             : throw new StoreDamagedException("the head", $"the store, at its revision {page.At}, has none");
     }
 
-    private async Task<Result?> TryRunAsync(RecordIndex index, RecordIndex given, Action<List<RecordChange>, HeadPosition> give, CancellationToken cancel)
+    // Scans once. Returns null if the store has compacted the scan's revision meanwhile.
+    private async Task<Result?> TryRunAsync(
+        RecordIndex index,
+        RecordIndex delivered,
+        Action<List<RecordChange>, HeadPosition> deliver,
+        CancellationToken cancel
+    )
     {
         var (head, at) = await ReadHeadAsync(store, vault, cancel);
         _damaged?.Clear();
@@ -81,22 +87,22 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
             page = await reading;
             if (page.Records is null)
             {
-                return null; // The revision was compacted during the scan.
+                return null;
             }
             if (page.Next is not null)
             {
                 reading = ReadAsync(page.Next);
             }
-            IndexPage(page.Records, head.Head, index, given, Give);
+            IndexPage(page.Records, head.Head, index, delivered, Deliver);
         } while (page.Next is not null);
 
         var damaged = _damaged ?? [];
         AddDamagedToIndex(damaged, head.Head, index);
         Verify(head.Head, index);
-        GiveDeleted(index, given, Give);
+        GiveDeleted(index, delivered, Deliver);
         return new(index, head, at, page.Compacted, string.Join('\n', damaged.Select(Describe)));
 
-        void Give(List<RecordChange> changes) => give(changes, head.Position);
+        void Deliver(List<RecordChange> changes) => deliver(changes, head.Position);
 
         Task<ReadPage> ReadAsync(string? after)
         {
@@ -107,9 +113,10 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         }
     }
 
-    private void IndexPage(IReadOnlyList<StoredRecord> records, Head head, RecordIndex index, RecordIndex given, Action<List<RecordChange>> give)
+    // Decrypts a page, adds its records to the index, and delivers those that the consumer does not have yet.
+    private void IndexPage(IReadOnlyList<StoredRecord> records, Head head, RecordIndex index, RecordIndex delivered, Action<List<RecordChange>> deliver)
     {
-        var isFirstScan = given == index; // Then one index serves as both.
+        var isFirstScan = delivered == index; // Then one index serves as both.
         var changes = new List<RecordChange>(records.Count);
         OpenAll(records, head);
         for (var i = 0; i < records.Count; i++)
@@ -128,10 +135,10 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
             }
 
             var entry = new IndexEntry(record.Modified, change.Version, tag, change.Epoch);
-            var isNewToConsumer = isFirstScan || given.Find(record.Path)?.Tag != tag;
+            var isNewToConsumer = isFirstScan || delivered.Find(record.Path)?.Tag != tag;
             if (isNewToConsumer)
             {
-                given.Put(record.Path, entry);
+                delivered.Put(record.Path, entry);
                 changes.Add(change);
             }
             if (!isFirstScan)
@@ -141,10 +148,11 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         }
         if (changes.Count > 0)
         {
-            give(changes);
+            deliver(changes);
         }
     }
 
+    // Decrypts the records into _opened. Tries all of them before it throws, so that the error can count the failures.
     private void OpenAll(IReadOnlyList<StoredRecord> records, Head head)
     {
         Array.Resize(ref _opened, Math.Max(_opened.Length, records.Count));
@@ -196,20 +204,20 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         }
         catch (StoreDamagedException broken) when (_damaged is not null && IsDamage(broken.InnerException, head) && consumer.CanLose(record.Path))
         {
-            return (new(record.Path, Version: 0, Content: null, Prepared: null), default);
+            return (RecordChange.WithoutContent(record.Path), Tag: default);
         }
         content = consumer.NeedsContent ? content.ToArray() : content;
         var change = Preparation.Run(consumer, record.Path, opened.Epoch, opened.Version, content);
         return (consumer.NeedsContent ? change : change with { Content = ReadOnlyMemory<byte>.Empty }, tag);
     }
 
-    // No record belongs to a later epoch than the head. A record of an earlier epoch whose key is missing may be undamaged.
+    // A record that claims a later epoch than the head is damaged. With a missing earlier key, it may be intact.
     private static bool IsDamage(Exception? cause, HeadPosition head) =>
         cause is FormatException || (cause is UnknownEpochException unknown && unknown.Epoch > head.Epoch);
 
     private static string Describe(StoredRecord record) => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Value.Span))}";
 
-    // The tags of damaged records are unknown. So the first of them gets all that the index lacks of the head's sum.
+    // The tags of damaged records are unknown. The first gets the difference between the head's and the index's sum.
     private static void AddDamagedToIndex(List<StoredRecord> damaged, Head head, RecordIndex index)
     {
         if (damaged.Count > MaxDamaged)
@@ -225,7 +233,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         }
         foreach (var record in damaged)
         {
-            index.Put(record.Path, new(record.Modified, 0, head.Sum - index.Sum, head.Position.Epoch));
+            index.Put(record.Path, new IndexEntry(record.Modified, Version: 0, head.Sum - index.Sum, head.Position.Epoch));
         }
     }
 
@@ -256,16 +264,16 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
         );
     }
 
-    private static void GiveDeleted(RecordIndex index, RecordIndex given, Action<List<RecordChange>> give)
+    private static void GiveDeleted(RecordIndex index, RecordIndex delivered, Action<List<RecordChange>> deliver)
     {
-        if (ReferenceEquals(index, given))
+        if (ReferenceEquals(index, delivered))
         {
             return; // The consumer had no records before this scan.
         }
-        var deleted = given.Paths.Where(path => index.Find(path) is null).Select(path => new RecordChange(path, 0, Content: null, Prepared: null)).ToList();
+        var deleted = delivered.Paths.Where(path => index.Find(path) is null).Select(RecordChange.WithoutContent).ToList();
         if (deleted.Count > 0)
         {
-            give(deleted);
+            deliver(deleted);
         }
     }
 }

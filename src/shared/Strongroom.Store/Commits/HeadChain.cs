@@ -61,16 +61,16 @@ internal static class HeadChain
         return hashes;
     }
 
-    // A restore into etcd deletes the records that are in its way, so the history before that belongs to another store. It counts as compacted. This gives an
-    // attacker nothing, because any writer of the store can compact it.
+    // Returns the revision of the head's last deletion, or else of the last compaction. A restore into etcd deletes the
+    // head, so earlier history is another store's. An attacker gains nothing, because any writer can also compact.
     private static async Task<Revision> FindStartAsync(IStore store, FullScan.Result scan, CancellationToken cancel)
     {
         var start = scan.Compacted;
         await using var watch = store.Watch(Head.Path, start);
         while (await watch.CatchUpAsync(cancel) is { Changes: { Count: > 0 } changes })
         {
-            var ofHead = changes.Where(change => change.Path == Head.Path && change.Revision <= scan.At);
-            var deletions = ofHead.Where(change => change.Value is null);
+            var headChanges = changes.Where(change => change.Path == Head.Path && change.Revision <= scan.At);
+            var deletions = headChanges.Where(change => change.Value is null);
             start = deletions.Select(deletion => deletion.Revision).LastOrDefault(start);
         }
         return start;

@@ -8,18 +8,18 @@ internal sealed class HistoryCheck(HeadId anchor, IEnumerable<WitnessedHead> oth
 {
     private readonly WitnessedHead[] _witnessed = [new(WitnessedHead.Own, anchor), .. others];
 
-    /// <summary>Returns the witnessed positions before this head. A new anchor has none (default).</summary>
+    /// <summary>Returns the witnessed positions before this head, except the default one of a new anchor.</summary>
     public HashSet<HeadPosition> PositionsBefore(VerifiedHead head) =>
         [.. _witnessed.Select(witnessed => witnessed.Head.Position).Where(position => position != default && position < head.Position)];
 
     /// <summary>Whether admins have accepted the store at this head in place of a witnessed one.</summary>
     public bool IsAccepted(VerifiedHead head) => _witnessed.Any(witnessed => accepted?.Answers(Acceptance.Of(witnessed.Head, head.Id)) == true);
 
-    /// <param name="kept">The head hashes that were read from the store's history, by position.</param>
+    /// <param name="historyHashes">The head hashes that were read from the store's history, by position.</param>
     /// <exception cref="RollbackException">The store lacks a head, and admins have not accepted that.</exception>
-    public void Require(VerifiedHead head, IReadOnlyDictionary<HeadPosition, HeadHash>? kept = null)
+    public void Require(VerifiedHead head, IReadOnlyDictionary<HeadPosition, HeadHash>? historyHashes = null)
     {
-        HeadHash? KeptHashAt(HeadPosition at) => kept is not null && kept.TryGetValue(at, out var hash) ? hash : null;
+        HeadHash? KeptHashAt(HeadPosition at) => historyHashes is not null && historyHashes.TryGetValue(at, out var hash) ? hash : null;
 
         var missing = Array.FindAll(_witnessed, witnessed => head.Lacks(witnessed, KeptHashAt(witnessed.Head.Position)));
         if (missing is not [] && !IsAccepted(head))

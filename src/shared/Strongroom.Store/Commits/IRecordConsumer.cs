@@ -12,16 +12,11 @@ public interface IRecordConsumer
     /// <summary>Called once before all else, with about the number of records that will follow.</summary>
     void Expect(int records) { }
 
-    /// <summary>
-    /// Decodes a record. It must have no side effects. It is called from several threads at the same time while the store is opened.
-    /// </summary>
+    /// <summary>Decodes a record, without side effects. Several threads call it while the store is opened.</summary>
     /// <exception cref="FormatException">The content can't be read. The store then stops and names the path.</exception>
     object? Prepare(string path, ReadOnlyMemory<byte> content) => null;
 
-    /// <summary>
-    /// Whether everything else can be served without this record, and nobody gets more rights by its loss. Only such records can be set aside when they are
-    /// damaged.
-    /// </summary>
+    /// <summary>Whether a damaged record may be dropped: nothing needs it, and its loss grants no rights.</summary>
     bool CanLose(string path) => false;
 
     /// <summary>

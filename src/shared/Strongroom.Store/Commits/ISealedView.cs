@@ -10,10 +10,7 @@ public interface ISealedView
 {
     HeadPosition Position { get; }
 
-    /// <summary>
-    /// Returns the sequence of the commit that last wrote a record, or null if there is no such record. After this call the change depends
-    /// on the record.
-    /// </summary>
+    /// <summary>Makes the change depend on a record. Returns its last write's sequence, or null if absent.</summary>
     ulong? Version(string path);
 
     /// <summary>Makes the change depend on all records whose path has this prefix, including those that don't exist yet.</summary>

@@ -8,8 +8,7 @@ internal abstract class PendingChange
 
     public abstract bool Answered { get; }
 
-    /// <summary>Ends the change if its caller has cancelled it.</summary>
-    /// <returns>True if the change has ended.</returns>
+    /// <summary>Ends the change and returns true if its caller has cancelled it.</summary>
     public abstract bool Withdraw();
 
     /// <summary>Runs the caller's function on the current state.</summary>

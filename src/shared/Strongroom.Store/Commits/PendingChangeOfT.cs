@@ -13,7 +13,7 @@ internal sealed class PendingChange<T>(Func<ISealedView, Proposal<T>> change, Ca
 
     public override bool Withdraw()
     {
-        // The token is read only once, because a withdrawn change without an answer would make its caller wait for ever.
+        // The token is read only once. Returning true without an answer would make the caller wait forever.
         if (!cancel.IsCancellationRequested)
         {
             return false;

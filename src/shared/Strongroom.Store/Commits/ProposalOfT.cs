@@ -1,9 +1,6 @@
 namespace Strongroom.Store.Commits;
 
-/// <summary>
-/// The result of evaluating a change. Either it has records to write or delete in one commit, and a value to return when the commit is
-/// durable. Or it has no records, and a value to return at once.
-/// </summary>
+/// <summary>The records to change in one commit, and the value to return afterwards (at once if none).</summary>
 /// <typeparam name="T">The type of the value, for success and refusal.</typeparam>
 public sealed class Proposal<T>(T value, IReadOnlyList<Change> changes)
 {

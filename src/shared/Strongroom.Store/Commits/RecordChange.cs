@@ -8,4 +8,6 @@ public readonly record struct RecordChange(string Path, ulong Version, ReadOnlyM
 {
     /// <summary>The result of <see cref="IRecordConsumer.EpochNeededBy"/>.</summary>
     internal ulong Epoch { get; init; }
+
+    internal static RecordChange WithoutContent(string path) => new(path, Version: 0, Content: null, Prepared: null);
 }

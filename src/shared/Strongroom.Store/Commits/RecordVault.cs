@@ -21,7 +21,7 @@ internal sealed class RecordVault : IDisposable
 
     public ulong CurrentEpoch => _keys.CurrentEpoch;
 
-    /// <summary>Whether something did not open because the key of its epoch was destroyed.</summary>
+    /// <summary>Whether decryption failed because the key of an earlier epoch was destroyed.</summary>
     public bool IsOfDroppedEpoch(StoreDamagedException failed) => failed.InnerException is UnknownEpochException unknown && unknown.Epoch < _keys.CurrentEpoch;
 
     public (byte[] Sealed, ContentSum Tag) Seal(string path, ulong epoch, ulong sequence, ReadOnlySpan<byte> content)

@@ -74,13 +74,14 @@ public sealed class Resealer
         if (batch.Count > 0)
         {
             // The tag proves that the record is the current version. Without this check, a deleted or older one could become valid again.
-            bool IsCurrent((Change Change, ContentSum Tag) old) => _state.Index.Find(old.Change.Path)?.Tag == old.Tag;
+            bool IsCurrent((Change Change, ContentSum Tag) item) => _state.Index.Find(item.Change.Path)?.Tag == item.Tag;
             Change[] CurrentChanges() => [.. batch.Where(IsCurrent).Select(item => item.Change)];
             await _committer.CommitAsync(_ => Proposal.Write(true, CurrentChanges()), cancel);
         }
         return _page.Count > 0 || _next is not null;
     }
 
+    // Takes the next records of earlier epochs from the page. Each tag identifies the version that was read.
     private List<(Change Change, ContentSum Tag)> TakeBatch(Func<RecordChange, ReadOnlyMemory<byte>> rewrite)
     {
         var batch = new List<(Change, ContentSum)>();

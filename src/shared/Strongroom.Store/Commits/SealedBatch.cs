@@ -39,13 +39,13 @@ internal sealed record SealedBatch(IReadOnlyList<SealedChange> Records, Head Hea
             {
                 count -= 1;
                 operations.Add(StoreOperation.Delete(change.Path));
-                records.Add(new(new(change.Path, Version: 0, Content: null, Prepared: null), Tag: default));
+                records.Add(new SealedChange(RecordChange.WithoutContent(change.Path), Tag: default));
             }
         }
         var head = new Head(position, current.Hash, id, sum, count) { Lineage = state.NextLineage(position, id) };
         var sealedHead = vault.SealHead(head);
         operations.Add(StoreOperation.Put(Head.Path, sealedHead));
-        return new(records, head, HeadHash.Of(sealedHead), new(compares, operations));
+        return new(records, head, HeadHash.Of(sealedHead), new StoreTransaction(compares, operations));
     }
 }
 

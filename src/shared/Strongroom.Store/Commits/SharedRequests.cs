@@ -14,8 +14,9 @@ internal sealed class SharedRequests
     public async Task AskAsync(SemaphoreSlim wake, Task<StoreException> stopped)
     {
         var newRequest = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var step = (Interlocked.CompareExchange(ref _next, newRequest, null) ?? newRequest).Task;
-        if (step == newRequest.Task && !stopped.IsCompleted)
+        var earlierRequest = Interlocked.CompareExchange(ref _next, newRequest, null);
+        var step = (earlierRequest ?? newRequest).Task;
+        if (earlierRequest is null && !stopped.IsCompleted)
         {
             wake.Release();
         }
@@ -29,6 +30,6 @@ internal sealed class SharedRequests
         await step;
     }
 
-    /// <summary>Starts a step if somebody has asked for one. The caller must complete the result.</summary>
+    /// <summary>Returns the source that the thread must complete after its step, or null if no caller waits.</summary>
     public TaskCompletionSource? TryBegin() => Interlocked.Exchange(ref _next, null);
 }

@@ -49,7 +49,7 @@ internal sealed class UnansweredCommits
         return _commits.ContainsKey(id);
     }
 
-    /// <summary>Gives up the waiting commits after a full scan, which hides the ids of commits.</summary>
+    /// <summary>Answers all waiting commits with "unknown", because a full scan shows no commit ids.</summary>
     public void Skip(HeadPosition position)
     {
         _maySentBeSkipped = true;

@@ -22,7 +22,7 @@ internal sealed record VerifiedHead(Head Head, HeadHash Hash, Revision Modified)
         return areTermsKnown && (term != other.Term || other.Position.Sequence > Position.Sequence);
     }
 
-    /// <summary>Whether a head may be of an abandoned history. In doubt, one from before an acceptance is.</summary>
+    /// <summary>Whether a head may be abandoned. Without terms, that is any head from before an acceptance.</summary>
     public bool MayHaveAbandoned(HeadId other)
     {
         var areTermsKnown = other.Term != 0 && Head.Lineage.TermAt(other.Position.Sequence) != 0;
@@ -34,7 +34,7 @@ internal sealed record VerifiedHead(Head Head, HeadHash Hash, Revision Modified)
     /// <param name="keptHash">The hash that this history has at the head's position; null if that commit is no longer kept.</param>
     public bool Lacks(WitnessedHead witnessed, HeadHash? keptHash)
     {
-        // The own anchor is ahead of the store. It can't move back, so even an acceptance does not help.
+        // This process's anchor can't move back. If it is ahead of the store, even an acceptance does not help.
         if (witnessed.IsOwn && witnessed.Head.Position > Position)
         {
             return true;

@@ -74,9 +74,9 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         var check = new HistoryCheck(anchorHead, others, accepted);
         var (head, _) = await FullScan.ReadHeadAsync(store, vault, cancel);
         check.Require(head);
-        var records = int.CreateSaturating(head.Head.Records);
-        _index.Expect(records);
-        consumer.Expect(records);
+        var recordCount = int.CreateSaturating(head.Head.Records);
+        _index.Expect(recordCount);
+        consumer.Expect(recordCount);
         var scan = await new FullScan(store, vault, consumer).PassingDamage().RunAsync(_index, consumer.Apply, cancel);
         if (check.IsAccepted(scan.Head))
         {
@@ -99,10 +99,8 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         _watch = store.Watch(prefix: "", scan.At);
     }
 
-    /// <summary>
-    /// Records the current head in the anchor, unless an acceptance of the store is pending.
-    /// The store may then be open only to check the admins' passwords.
-    /// </summary>
+    /// <summary>Records the current head in the anchor, unless an acceptance is pending. In that case,
+    /// the store may have been opened only to check the admins' passwords.</summary>
     public void AdvanceAnchor()
     {
         if (!IsAccepting)
@@ -125,8 +123,8 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     {
         while (true)
         {
-            var news = Blocking.Wait(Watch.CatchUpAsync(cancel));
-            if (news.Changes is null) // the history was compacted
+            var result = Blocking.Wait(Watch.CatchUpAsync(cancel));
+            if (result.Changes is null) // the history was compacted
             {
                 lock (Gate)
                 {
@@ -136,7 +134,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
                 continue;
             }
 
-            foreach (var commit in news.Changes.GroupBy(change => change.Revision))
+            foreach (var commit in result.Changes.GroupBy(change => change.Revision))
             {
                 lock (Gate)
                 {
@@ -147,7 +145,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
                 }
             }
 
-            if (news.IsLast || news.Changes.Count == 0)
+            if (result.IsLast || result.Changes.Count == 0)
             {
                 return;
             }
@@ -160,7 +158,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     {
         OwnCommits++;
         IsAccepting = false;
-        if (revision is not { } at || Current.Position >= batch.Head.Position)
+        if (revision is not { } committedAt || Current.Position >= batch.Head.Position)
         {
             return;
         }
@@ -173,13 +171,13 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
             }
             else
             {
-                _index.Put(record.Change.Path, new(at, record.Change.Version, record.Tag, record.Change.Epoch));
+                _index.Put(record.Change.Path, new(committedAt, record.Change.Version, record.Tag, record.Change.Epoch));
             }
         }
-        _ownRevision = at;
-        Watch.Advance(at);
+        _ownRevision = committedAt;
+        Watch.Advance(committedAt);
         Show([.. batch.Records.Select(record => record.Change)], batch.Head.Position);
-        SetCurrent(new(batch.Head, batch.HeadHash, at));
+        SetCurrent(new(batch.Head, batch.HeadHash, committedAt));
     }
 
     // A commit of another HSM is verified like everything in the store. Each record must be authentic, the head must follow the current
@@ -205,7 +203,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
             else
             {
                 _index.Remove(change.Path);
-                applied.Add(new(change.Path, Version: 0, Content: null, Prepared: null));
+                applied.Add(RecordChange.WithoutContent(change.Path));
             }
         }
         if (head is null)
@@ -250,6 +248,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         }
     }
 
+    // Catches up by reading all records, because the store has compacted commits that this HSM has not seen.
     private async ValueTask ScanAgainAsync(CancellationToken cancel)
     {
         var scan = await FindDifferencesAsync(cancel);

@@ -41,9 +41,14 @@ internal static unsafe partial class LinuxFile
         }
     }
 
-    // Reads device major and minor, inode, size and mtime from struct statx(2). All architectures have these offsets.
+    // The offsets in struct statx(2) are the same on all architectures.
     private static FileStamp Read(byte* status) =>
-        new(new(*(uint*)(status + 136), *(uint*)(status + 140), *(ulong*)(status + 32)), *(long*)(status + 40), *(long*)(status + 112), *(uint*)(status + 120));
+        new(
+            new FileIdentity(*(uint*)(status + 136), *(uint*)(status + 140), Inode: *(ulong*)(status + 32)),
+            Size: *(long*)(status + 40),
+            ModifiedSeconds: *(long*)(status + 112),
+            ModifiedNanoseconds: *(uint*)(status + 120)
+        );
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int statx(int directory, string path, int flags, uint mask, byte* status);

@@ -24,14 +24,14 @@ public readonly record struct HeadId(HeadPosition Position, HeadHash Hash, uint 
             && Convert.FromHexString(hex, hash, out _, out _) == OperationStatus.Done
         )
         {
-            return new(new(epoch, sequence), HeadHash.Read(hash), term);
+            return new HeadId(new HeadPosition(epoch, sequence), HeadHash.Read(hash), term);
         }
 
         return null;
     }
 
     /// <summary>Reads the result of <see cref="Write"/>.</summary>
-    public static HeadId Read(CborReader reader) => new(new(reader.ReadUInt64(), reader.ReadUInt64()), HeadHash.Read(reader.ReadByteString()));
+    public static HeadId Read(CborReader reader) => new(new HeadPosition(reader.ReadUInt64(), reader.ReadUInt64()), HeadHash.Read(reader.ReadByteString()));
 
     /// <summary>Writes epoch, sequence and hash as three elements of an array. The term is not among them.</summary>
     public void Write(CborWriter writer)

@@ -23,8 +23,8 @@ internal sealed class RecentHeads
     {
         lock (_lock)
         {
-            var (found, hash) = _heads[position.Sequence % Kept];
-            return found == position && position != default ? hash : null;
+            var (storedPosition, hash) = _heads[position.Sequence % Kept];
+            return storedPosition == position && position != default ? hash : null;
         }
     }
 }

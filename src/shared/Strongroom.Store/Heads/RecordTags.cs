@@ -17,14 +17,14 @@ internal sealed class RecordTags(ClusterKeys keys) : IDisposable
 
     public ContentSum Of(string path, ulong version, ulong epoch, ReadOnlySpan<byte> sealedBytes, ReusedContexts? contexts = null)
     {
-        Span<byte> name = stackalloc byte[2 + StoreLimits.PathLength + 8];
-        var length = Encoding.ASCII.GetBytes(path, name[2..]);
-        BinaryPrimitives.WriteUInt16BigEndian(name, (ushort)length);
-        BinaryPrimitives.WriteUInt64BigEndian(name[(2 + length)..], version);
+        Span<byte> header = stackalloc byte[2 + StoreLimits.PathLength + 8];
+        var pathLength = Encoding.ASCII.GetBytes(path, header[2..]);
+        BinaryPrimitives.WriteUInt16BigEndian(header, (ushort)pathLength);
+        BinaryPrimitives.WriteUInt64BigEndian(header[(2 + pathLength)..], version);
         Span<byte> tag = stackalloc byte[HmacSha256.Size];
         using var ownContexts = contexts is null ? new ReusedContexts() : null;
         var mac = (contexts ?? ownContexts!).StartHmac(Key(epoch).Span);
-        mac.Update(name[..(2 + length + 8)]);
+        mac.Update(header[..(2 + pathLength + 8)]);
         mac.Update(sealedBytes);
         mac.Finish(tag);
         return ContentSum.Read(tag);
@@ -59,7 +59,7 @@ internal sealed class RecordTags(ClusterKeys keys) : IDisposable
         }
         key = keys.Derive("sum", epoch);
         var cached = _tagKeys.GetOrAdd(epoch, key);
-        if (!ReferenceEquals(cached, key))
+        if (!ReferenceEquals(cached, key)) // Another thread was faster.
         {
             key.Dispose();
         }

@@ -15,7 +15,7 @@ internal readonly record struct SealedRecord(ulong Epoch, WriterId Writer, ulong
     /// <summary>Maximum number of bytes that encryption adds: array, numbers, writer, nonce, tag and their headers.</summary>
     public const int Overhead = 1 + 1 + 9 + 17 + 9 + 13 + 5 + Aead.TagSize;
 
-    // A start parses every record, and a new reader is larger than many of them.
+    // Reused, because an HSM parses every record at its start, and a new reader is larger than many records.
     [ThreadStatic]
     private static CborReader? _reader;
 

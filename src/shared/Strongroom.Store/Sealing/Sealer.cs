@@ -17,16 +17,14 @@ public sealed class Sealer : IDisposable
     /// <summary>Maximum number of encryptions with one writer's key.</summary>
     public const long SealsPerWriter = 1L << 30;
 
-    // If there are more keys than this, the others are derived for each use, because locked memory is scarce. Only a store that this many
-    // processes have written needs so many.
+    // Locked memory is scarce, so further keys are derived for each use. Each process that has written needs one.
     private const int MaxCachedKeys = 1024;
 
     private readonly ClusterKeys _keys;
     private readonly string _purpose;
     private readonly ConcurrentDictionary<(ulong Epoch, WriterId Writer), SecretBuffer> _subkeys = new();
 
-    // Replaced by the first thread that finds it used up or from an old epoch. Other threads finish their current encryption with the old
-    // one.
+    // Replaced by the first thread that finds it used up or of another epoch. Other threads finish with the old one.
     private volatile WritingKey? _writing;
 
     public Sealer(ClusterKeys keys, string purpose)
@@ -109,6 +107,7 @@ public sealed class Sealer : IDisposable
         _subkeys.Clear();
     }
 
+    // Decrypts with the reused contexts if there are any, and otherwise with new ones.
     internal void OpenInto(string path, SealedRecord record, Span<byte> content, ReusedContexts? contexts = null)
     {
         var subkey = Subkey(record.Epoch, record.Writer, out var transient);
@@ -140,9 +139,9 @@ public sealed class Sealer : IDisposable
 
     private void WipeDropped()
     {
-        foreach (var name in _subkeys.Keys)
+        foreach (var subkeyId in _subkeys.Keys)
         {
-            if (!_keys.Has(name.Epoch) && _subkeys.TryRemove(name, out var subkey))
+            if (!_keys.Has(subkeyId.Epoch) && _subkeys.TryRemove(subkeyId, out var subkey))
             {
                 subkey.Dispose();
             }
@@ -189,17 +188,19 @@ public sealed class Sealer : IDisposable
             return subkey;
         }
         subkey = _keys.Derive(_purpose, epoch, writer);
-        if (_subkeys.Count < MaxCachedKeys)
+        if (_subkeys.Count >= MaxCachedKeys)
         {
-            var cached = _subkeys.GetOrAdd((epoch, writer), subkey);
-            if (!ReferenceEquals(cached, subkey))
-            {
-                subkey.Dispose(); // Another thread has cached the same key first.
-            }
-            return cached;
+            transient = subkey;
+            return subkey;
         }
-        transient = subkey;
-        return subkey;
+
+        var cached = _subkeys.GetOrAdd((epoch, writer), subkey);
+        if (!ReferenceEquals(cached, subkey))
+        {
+            subkey.Dispose(); // Another thread has cached the same key first.
+        }
+
+        return cached;
     }
 
     private sealed class WritingKey(ulong epoch, WriterId writer)

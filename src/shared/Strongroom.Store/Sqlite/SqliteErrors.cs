@@ -33,7 +33,7 @@ internal static class SqliteErrors
     private static StoreException Translate(SqliteException error, SqliteFiles files) =>
         (error.SqliteErrorCode, error.SqliteExtendedErrorCode) switch
         {
-            // SQLITE_FULL; SQLITE_IOERR_SHMSIZE: the shared-memory file could not grow.
+            // SQLITE_FULL, or SQLITE_IOERR_SHMSIZE if the shared-memory file could not grow.
             (13, _) or (_, 4874) => new StoreFullException(files.Database, error),
             (_, FailedSync or FailedDirectorySync) => new StoreException(
                 $"{files.Database}: an fsync of the database or its WAL failed; changes since the last successful fsync may be lost",

@@ -25,22 +25,20 @@ internal sealed class SqliteFiles(string database)
     /// <summary>Remembers the identities of the files. The connection must have opened all of them before.</summary>
     public void Remember() => _opened = [.. Watched.Select(path => LinuxFile.Stat(path) ?? throw Missing(path))];
 
-    /// <summary>
-    /// Checks that device and inode of each file are still the same, and that the shared memory was not truncated. Reading after its end
-    /// would kill the process (SIGBUS).
-    /// </summary>
+    /// <summary>Checks that no file was replaced, and that the shared memory was not truncated.
+    /// Reading after its end would kill the process (SIGBUS).</summary>
     /// <exception cref="StoreDamagedException">A file is missing or was replaced. The message names it.</exception>
     public void Check()
     {
         for (var i = 0; i < _opened.Length; i++)
         {
             var path = Watched[i];
-            var found = LinuxFile.Stat(path) ?? throw Missing(path);
-            if (found.Identity != _opened[i].Identity)
+            var current = LinuxFile.Stat(path) ?? throw Missing(path);
+            if (current.Identity != _opened[i].Identity)
             {
                 throw new StoreDamagedException(path, "the file was replaced while this process had it open");
             }
-            if (path == Shm && found.Size < _opened[i].Size)
+            if (path == Shm && current.Size < _opened[i].Size)
             {
                 throw new StoreDamagedException(path, "the file was truncated while this process had it open");
             }

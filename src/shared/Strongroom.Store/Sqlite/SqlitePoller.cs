@@ -35,7 +35,7 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
     {
         while (true)
         {
-            var news = _news; // taken before the checks, so that a commit just after them still ends the wait
+            var nextCommit = _news; // taken before the checks, so that a commit just after them still ends the wait
             if (_fault is { } fault)
             {
                 throw fault;
@@ -44,7 +44,7 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
             {
                 return;
             }
-            await news.Task.WaitAsync(cancel);
+            await nextCommit.Task.WaitAsync(cancel);
         }
     }
 
@@ -79,6 +79,7 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
         }
     }
 
+    // Publishes new commits. Once a second, also checks that no other program has written to the files.
     private void Poll()
     {
         try
@@ -90,13 +91,13 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
                 Announce(reader.Revision());
                 _version = version; // set only after success, so that the next attempt finds the same commits again
             }
-            var isNoteDue = options.Clock.GetElapsedTime(_noteCheckedAt) >= NoteInterval;
-            if (isNoteDue && lockFile.TryTake())
+            var isCheckDue = options.Clock.GetElapsedTime(_noteCheckedAt) >= NoteInterval;
+            if (isCheckDue && lockFile.TryTake())
             {
                 _noteCheckedAt = options.Clock.GetTimestamp();
                 try
                 {
-                    checkFiles(); // check again, because a file may have been truncated since, and CheckNote reads all of the shared memory
+                    checkFiles(); // again, because the next call reads the shared memory, which may now be truncated
                     lockFile.CheckNote();
                 }
                 finally
@@ -105,7 +106,7 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
                 }
             }
         }
-        catch (Exception passing) when (passing is StoreException { Fatal: false } || (passing is IOException write && DiskRoom.IsMissing(write)))
+        catch (Exception temporary) when (temporary is StoreException { Fatal: false } || (temporary is IOException write && DiskRoom.IsMissing(write)))
         {
             // Ignored here, because requests that need the store report the fault.
         }
@@ -114,8 +115,8 @@ internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, Sq
     private void Announce(Revision revision)
     {
         Volatile.Write(ref _newestRevision, revision.Value);
-        var news = _news;
+        var waiters = _news;
         _news = NewSource();
-        news.TrySetResult();
+        waiters.TrySetResult();
     }
 }

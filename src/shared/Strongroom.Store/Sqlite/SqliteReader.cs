@@ -55,10 +55,10 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
             using var reader = command.ExecuteReader();
             var changes = new List<StoreChange>();
             var upTo = after;
-            for (var read = 0; reader.Read(); read++)
+            for (var rowsRead = 0; reader.Read(); rowsRead++)
             {
                 var at = new Revision(reader.GetInt64(0));
-                if (at != upTo && read >= ChangesAtOnce) // stops only between two commits
+                if (at != upTo && rowsRead >= ChangesAtOnce) // stops only between two commits
                 {
                     return new WatchResult(changes, upTo);
                 }
@@ -66,7 +66,8 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
                 var path = reader.GetString(1);
                 if (path.StartsWith(prefix, StringComparison.Ordinal))
                 {
-                    changes.Add(reader.IsDBNull(2) ? new(path, null, at) : new(path, reader.GetFieldValue<byte[]>(2), at));
+                    var value = reader.IsDBNull(2) ? default(ReadOnlyMemory<byte>?) : reader.GetFieldValue<byte[]>(2);
+                    changes.Add(new StoreChange(path, value, at));
                 }
             }
             return new WatchResult(changes, revision);
@@ -83,20 +84,15 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
         using var command = Command(sql, request.After ?? request.Prefix, End(request.Prefix), request.Limit + 1);
         using var reader = command.ExecuteReader();
         var page = new List<StoredRecord>(Math.Min(request.Limit, 1024));
-        var free = request.Buffer;
-        while (reader.Read())
+        var unusedBuffer = request.Buffer;
+        while (page.Count < request.Limit && reader.Read())
         {
-            if (page.Count == request.Limit)
-            {
-                more = true;
-                return page;
-            }
             var stored = SQLitePCL.raw.sqlite3_column_blob(reader.Handle, 1);
             Memory<byte> value;
-            if (stored.TryCopyTo(free.Span))
+            if (stored.TryCopyTo(unusedBuffer.Span))
             {
-                value = free[..stored.Length];
-                free = free[stored.Length..];
+                value = unusedBuffer[..stored.Length];
+                unusedBuffer = unusedBuffer[stored.Length..];
             }
             else
             {
@@ -104,7 +100,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
             }
             page.Add(new(reader.GetString(0), value, new(reader.GetInt64(2))));
         }
-        more = false;
+        more = page.Count == request.Limit && reader.Read(); // The query returns one extra row for this.
         return page;
     }
 
@@ -142,7 +138,7 @@ internal sealed class SqliteReader(SqliteConnection connection, SqliteFiles file
         using var command = Command("SELECT revision, compacted FROM state");
         using var reader = command.ExecuteReader();
         return reader.Read()
-            ? (new(reader.GetInt64(0)), new(reader.GetInt64(1)))
+            ? (new Revision(reader.GetInt64(0)), new Revision(reader.GetInt64(1)))
             : throw new StoreDamagedException(files.Database, "the row with the store's revision is missing");
     }
 

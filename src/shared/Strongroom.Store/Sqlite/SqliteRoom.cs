@@ -41,12 +41,9 @@ internal sealed unsafe partial class SqliteRoom(SqliteConnection connection, Sql
         }
     }
 
-    /// <summary>
-    /// Reserves space for all pages of the database in its file, so that the WAL can be copied into it even when the disk is full. Call it
-    /// in a transaction, after the last write.
-    /// </summary>
-    /// <param name="grows">Whether records were added or have become longer. Then there must also be space for the spare pages, and free
-    /// space on the disk.</param>
+    /// <summary>Reserves all pages in the database's file, so that the WAL can be copied there on a full disk.
+    /// Call it in a transaction, after the last write.</summary>
+    /// <param name="grows">Whether records were added or have grown. That needs spare pages and free space.</param>
     /// <exception cref="StoreFullException">There is not enough space.</exception>
     public void Extend(bool grows)
     {
@@ -74,7 +71,7 @@ internal sealed unsafe partial class SqliteRoom(SqliteConnection connection, Sql
     /// <summary>The errno of the connection's last I/O error.</summary>
     public int SystemError => sqlite3_system_errno(connection.Handle!.DangerousGetHandle());
 
-    // Some file systems report a size of 0 and no free space.
+    // Some file systems always report a size of 0 and no free space. They don't count as full.
     private bool IsFull() => _disk.AvailableFreeSpace < MinFree && _disk.TotalSize > 0;
 
     private int Control(int operation, void* value) => sqlite3_file_control(connection.Handle!.DangerousGetHandle(), "main", operation, value);

@@ -35,7 +35,7 @@ public sealed class SqliteStore : IStore
     public static async Task<SqliteStore> OpenAsync(string path, SqliteStoreOptions options, CancellationToken cancel)
     {
         var files = new SqliteFiles(Path.GetFullPath(path));
-        var before = LinuxFile.Stat(files.Database) ?? throw new StoreDamagedException(files.Database, "there is no such file");
+        var fileBeforeOpen = LinuxFile.Stat(files.Database) ?? throw new StoreDamagedException(files.Database, "there is no such file");
         var lockFile = new WriteLockFile(files, options);
         var opened = new Stack<IDisposable>([lockFile]);
         try
@@ -57,7 +57,7 @@ public sealed class SqliteStore : IStore
                 var pollReader = DisposeOnFailure(new SqliteReader(Connect(), files));
                 var poller = new SqlitePoller(files.Check, lockFile, pollReader, reader.Revision(), options);
                 files.Remember();
-                if (LinuxFile.Stat(files.Database)?.Identity != before.Identity)
+                if (LinuxFile.Stat(files.Database)?.Identity != fileBeforeOpen.Identity)
                 {
                     throw new StoreDamagedException(files.Database, "the file was replaced while it was being opened");
                 }
@@ -142,7 +142,7 @@ public sealed class SqliteStore : IStore
         ((SqliteWriteLock)writeLock).Write(() => _writer.Compact(upTo));
     }
 
-    /// <summary>Closes under the write lock, as the last process checkpoints the WAL and deletes it.</summary>
+    /// <summary>Closes under the write lock, because the last process checkpoints the WAL and deletes it.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) == 1)
@@ -165,7 +165,6 @@ public sealed class SqliteStore : IStore
         }
     }
 
-    // The last connection that closes writes to the files.
     private async Task CloseUnderLockAsync()
     {
         await _lockFile.TakeAsync(CancellationToken.None);

@@ -2,10 +2,7 @@ namespace Strongroom.Store.Sqlite;
 
 public sealed record SqliteStoreOptions
 {
-    /// <summary>
-    /// How often an idle HSM looks for changes by other processes, and checks that its files are still the same. An HSM that serves
-    /// requests does this when a request needs it (<see cref="IStoreWatch.CatchUpAsync"/>).
-    /// </summary>
+    /// <summary>How often an idle HSM checks its files and looks for commits. A busy one does so on demand.</summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a writer waits for the write lock.</summary>

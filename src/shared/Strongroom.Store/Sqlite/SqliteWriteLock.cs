@@ -8,7 +8,7 @@ internal sealed class SqliteWriteLock(SqliteFiles files, WriteLockFile lockFile,
         return ValueTask.FromResult(Write(() => writer.Commit(transaction)));
     }
 
-    /// <summary>Writes. The commit counts as durable only if the open files are still at their paths then.</summary>
+    /// <summary>Runs the write and records the files' new state. Throws if a file was replaced meanwhile.</summary>
     internal CommitOutcome Write(Func<CommitOutcome> write)
     {
         CommitOutcome outcome;

@@ -96,6 +96,7 @@ internal sealed class SqliteWriter : IDisposable
     /// <summary>Returns the key of a commit's first change in the history. A commit has fewer than 256 changes.</summary>
     internal static long Place(Revision revision) => revision.Value << 8;
 
+    // Checks the compares, then writes records and history. `grows` says if a record is new or clearly longer.
     private CommitOutcome Write(StoreTransaction transaction, out bool grows)
     {
         var oldRecords = new Dictionary<string, (Revision Revision, byte[]? Value)>(transaction.Operations.Count, StringComparer.Ordinal);
@@ -119,7 +120,7 @@ internal sealed class SqliteWriter : IDisposable
         }
         var state = ReadState();
         var revision = new Revision(state.Revision.Value + 1);
-        var place = Place(revision);
+        var changeKey = Place(revision);
         foreach (var operation in transaction.Operations)
         {
             var before = oldRecords[operation.Path];
@@ -136,7 +137,7 @@ internal sealed class SqliteWriter : IDisposable
             {
                 Run(_put, operation.Path, revision.Value, value);
             }
-            Run(_log, place++, operation.Path, (object?)value ?? DBNull.Value, (object?)before.Value ?? DBNull.Value, before.Revision.Value);
+            Run(_log, changeKey++, operation.Path, (object?)value ?? DBNull.Value, (object?)before.Value ?? DBNull.Value, before.Revision.Value);
             state.HistoryBytes += (value?.Length ?? 0) + (before.Value?.Length ?? 0);
         }
         state.Revision = revision;
@@ -183,7 +184,7 @@ internal sealed class SqliteWriter : IDisposable
             {
                 outcome = work();
                 Fault.Point("sqlite.before-commit");
-                (outcome.Status == CommitStatus.Committed ? _commit : _rollback).ExecuteNonQuery();
+                Run(outcome.Status == CommitStatus.Committed ? _commit : _rollback);
             }
             catch
             {
@@ -209,7 +210,7 @@ internal sealed class SqliteWriter : IDisposable
         }
     }
 
-    // One commit is added at a time, and at most four are deleted, so that no single commit must delete a long history.
+    // Deletes the oldest commits while the history is too long. At most four, so that no commit takes long.
     private void TrimHistory(ref State state)
     {
         for (var i = 0; i < 4; i++)
@@ -244,7 +245,7 @@ internal sealed class SqliteWriter : IDisposable
     {
         using var reader = _readState.ExecuteReader();
         return reader.Read()
-            ? new(new(reader.GetInt64(0)), new(reader.GetInt64(1)), reader.GetInt64(2))
+            ? new State(Revision: new(reader.GetInt64(0)), Compacted: new(reader.GetInt64(1)), reader.GetInt64(2))
             : throw new StoreDamagedException(_files.Database, "the row with the store's revision is missing");
     }
 

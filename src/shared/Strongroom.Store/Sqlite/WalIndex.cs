@@ -50,6 +50,7 @@ internal sealed unsafe partial class WalIndex
         return sum;
     }
 
+    // Adds 8 bytes at a time, and then the last 4 if they remain. The length must be a multiple of 4.
     private static uint Add(uint sum, byte* bytes, int length)
     {
         var words = MemoryMarshal.Cast<byte, uint>(new ReadOnlySpan<byte>(bytes, length));

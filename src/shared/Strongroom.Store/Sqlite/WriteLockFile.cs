@@ -32,8 +32,7 @@ internal sealed class WriteLockFile : IDisposable
     // Excludes the other threads of this process, because byte locks only exclude other open files.
     private readonly SemaphoreSlim _processLock = new(1);
 
-    // The open file that has the write lock. It is this process's own file, or the one that waited for the lock. Changed only
-    // under the write lock.
+    // The open file that has the write lock: _file, or the one that waited for it. Changed only under the write lock.
     private SafeFileHandle _lockedFile;
 
     // Changed only under the write lock.
@@ -73,6 +72,7 @@ internal sealed class WriteLockFile : IDisposable
         NoteHolder();
     }
 
+    /// <summary>Takes the write lock only if no thread or process has it or waits for it.</summary>
     public bool TryTake()
     {
         if (!_processLock.Wait(0, CancellationToken.None))
@@ -130,23 +130,23 @@ internal sealed class WriteLockFile : IDisposable
         {
             throw new StoreDamagedException(_files.Lock, "the lock file was removed or replaced while this process had it open");
         }
-        Span<byte> noted = stackalloc byte[NoteLength];
+        Span<byte> saved = stackalloc byte[NoteLength];
         Span<byte> actual = stackalloc byte[NoteLength];
-        if (RandomAccess.Read(_file, noted, 0) != NoteLength || noted[0] != Idle)
+        if (RandomAccess.Read(_file, saved, 0) != NoteLength || saved[0] != Idle)
         {
             return; // The last writer died with the lock, or there was none yet. So there is nothing to compare.
         }
         WriteFileStates(actual);
-        if (!noted[1..WalOffset].SequenceEqual(actual[1..WalOffset]))
+        if (!saved[1..WalOffset].SequenceEqual(actual[1..WalOffset]))
         {
             throw WrittenByOtherProgram(_files.Database);
         }
-        if (!noted[WalOffset..IndexOffset].SequenceEqual(actual[WalOffset..IndexOffset]))
+        if (!saved[WalOffset..IndexOffset].SequenceEqual(actual[WalOffset..IndexOffset]))
         {
             throw WrittenByOtherProgram(_files.Wal);
         }
-        var hasIndexNote = noted[IndexOffset..].ContainsAnyExcept((byte)0);
-        if (_index is not null && hasIndexNote && !noted[IndexOffset..].SequenceEqual(actual[IndexOffset..]))
+        var hasIndexNote = saved[IndexOffset..].ContainsAnyExcept((byte)0);
+        if (_index is not null && hasIndexNote && !saved[IndexOffset..].SequenceEqual(actual[IndexOffset..]))
         {
             throw WrittenByOtherProgram(_files.Shm);
         }
@@ -239,10 +239,9 @@ internal sealed class WriteLockFile : IDisposable
         return taken;
     }
 
-    // Waiting in the kernel has neither a deadline nor a cancellation, so it runs on a separate thread. If the caller gives up, that thread
-    // releases the lock as soon as it gets it.
-    // Locks belong to an open file, so each wait opens the lock file again. Then an abandoned wait can't release a lock that this process gets
-    // later.
+    // Waits on a separate thread, because the kernel's wait can't be cancelled. If the caller gives up, the lock is
+    // released as soon as that thread gets it. Locks belong to an open file, so each wait opens the file again.
+    // Then an abandoned wait can't release a lock that this process gets later.
     private async Task<SafeFileHandle> WaitInKernelAsync(CancellationToken cancel)
     {
         var file = File.OpenHandle($"/proc/self/fd/{_file.DangerousGetHandle()}", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);

@@ -6,10 +6,7 @@ namespace Strongroom.Store.Trust;
 /// <remarks>The types from <see cref="Pkcs11"/> on are external keys. To add one, append it, and give it a class in Strongroom.Devices.</remarks>
 public enum RootOfTrustKind
 {
-    /// <summary>
-    /// A key in a file, in the same directory as the data that it encrypts. Only for development, because anybody who copies the directory
-    /// can read everything.
-    /// </summary>
+    /// <summary>A key in a file beside the data. Only for development: a copy of the directory reveals all.</summary>
     File,
 
     /// <summary>A passphrase, which a person enters at every start.</summary>

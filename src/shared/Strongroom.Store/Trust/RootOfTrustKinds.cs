@@ -17,7 +17,7 @@ public static class RootOfTrustKinds
 
     /// <summary>Returns the type with this name, or null.</summary>
     public static RootOfTrustKind? Find(string? name) =>
-        Enum.GetValues<RootOfTrustKind>().Cast<RootOfTrustKind?>().FirstOrDefault(kind => kind!.Value.Name() == name);
+        Enum.GetValues<RootOfTrustKind>().Where(kind => kind.Name() == name).Cast<RootOfTrustKind?>().FirstOrDefault();
 
     /// <summary>The name on the command line, in hsm.json and in `strongroom status`.</summary>
     public static string Name(this RootOfTrustKind kind) =>
