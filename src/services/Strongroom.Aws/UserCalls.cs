@@ -13,12 +13,12 @@ public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvide
     /// <exception cref="AwsException">The user no longer exists, the request is not valid, or it is refused.</exception>
     public Task<JsonObject> AskAsync(string userId, string operation, JsonObject input, CallOrigin origin, CancellationToken cancel)
     {
-        var current = identities.Read();
-        var user = Find(current, userId);
-        var called = api.Model.Operations[operation];
-        var parsed = JsonInput.Read(JsonText.Bytes(input), called.Input);
-        var signer = (user.ToCaller(), current);
-        return CheckedCall.AnswerAsync(api, called, parsed, signer, origin, RequestId.Next(), time.GetUtcNow(), cancel);
+        var knownIdentities = identities.Read();
+        var user = Find(knownIdentities, userId);
+        var operationModel = api.Model.Operations[operation];
+        var parsed = JsonInput.Read(JsonText.Bytes(input), operationModel.Input);
+        var signer = (user.ToCaller(), knownIdentities);
+        return CheckedCall.AnswerAsync(api, operationModel, parsed, signer, origin, RequestId.Next(), time.GetUtcNow(), cancel);
     }
 
     /// <summary>Call this before a client is authenticated. See <see cref="Records.IRecordKeeper.FollowAsync"/>.</summary>

@@ -110,7 +110,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     public static CloudHsmService OpenUnserved(Layout layout, TimeProvider time, ILogger log) =>
         Open(ApiFile.Open(layout), layout, Ownership.Nobody, EndpointRecord.DefaultRegion, time, log);
 
-    /// <summary>Does what the operations have promised, and makes backups. Starts with the steps that another process left unfinished.</summary>
+    /// <summary>Runs the operations' pending work, also that of an earlier process, and makes backups.</summary>
     /// <param name="stop">Stops the work. The next process repeats interrupted steps.</param>
     public Task RunAsync(CancellationToken stop) => _work.RunAsync(ListDueSteps, stop);
 
@@ -189,7 +189,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     internal Task SettleAsync(CancellationToken cancel) => _work.SettleAsync(ListDueSteps, cancel);
 
     // An empty change commits the settings that only this machine has, so that the other machines get them.
-    private Func<CancellationToken, Task>? Share(string cluster) => _ => Task.FromResult(_records.ChangeSettings(cluster, record => record));
+    private Func<CancellationToken, Task>? Share(string cluster) => _ => Task.FromResult(_records.ChangeSettings(cluster, unchanged => unchanged));
 
     private IEnumerable<BackgroundWork.Step> ListDueSteps()
     {

@@ -4,12 +4,12 @@ namespace Strongroom.CloudHsmApi;
 internal sealed class Filters(Dictionary<string, HashSet<string>> values)
 {
     /// <exception cref="AwsException">The request has a filter that the operation does not know.</exception>
-    public static Filters Read(JsonObject input, params string[] known)
+    public static Filters Read(JsonObject input, params string[] supportedNames)
     {
         var given = input["Filters"]?.AsObject() ?? [];
-        if (given.FirstOrDefault(filter => !known.Contains(filter.Key)).Key is { } unknown)
+        if (given.FirstOrDefault(filter => !supportedNames.Contains(filter.Key)).Key is { } unknown)
         {
-            throw Refusal.Invalid($"Invalid filter: {unknown}. The filters are {string.Join(", ", known)}.");
+            throw Refusal.Invalid($"Invalid filter: {unknown}. The filters are {string.Join(", ", supportedNames)}.");
         }
 
         return new Filters(given.ToDictionary(filter => filter.Key, filter => given.Texts(filter.Key).ToHashSet(StringComparer.OrdinalIgnoreCase)));

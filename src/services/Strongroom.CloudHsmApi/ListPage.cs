@@ -12,10 +12,10 @@ internal sealed record ListPage<T>(T[] Items, string? NextToken);
 internal static class ListPage
 {
     /// <summary>Returns the page that the request's MaxResults and NextToken ask for.</summary>
-    /// <param name="order">Returns the sort key of an item. It must be unique in the list.</param>
+    /// <param name="keyOf">Returns the sort key of an item. It must be unique in the list.</param>
     /// <param name="most">The number of items on a page if the request has no MaxResults.</param>
     /// <exception cref="AwsException">NextToken is not valid.</exception>
-    public static ListPage<T> Of<T>(IEnumerable<T> all, Func<T, string> order, AwsCall call, int most, bool descending = false)
+    public static ListPage<T> Of<T>(IEnumerable<T> all, Func<T, string> keyOf, AwsCall call, int most, bool descending = false)
     {
         var direction = descending ? -1 : 1;
         string? lastKey = null; // The last key of the previous page.
@@ -24,11 +24,11 @@ internal static class ListPage
             lastKey = PageToken.Read(call, token) ?? throw Refusal.Invalid("Invalid NextToken.");
         }
 
-        var count = call.Input.Number("MaxResults") ?? most;
-        var byKey = Comparer<T>.Create((a, b) => string.CompareOrdinal(order(a), order(b)) * direction);
-        var later = all.Where(item => lastKey is null || string.CompareOrdinal(order(item), lastKey) * direction > 0);
-        T[] rest = [.. later.Order(byKey).Take(count + 1)]; // One more item shows whether a next page exists.
-        return rest.Length > count ? new ListPage<T>(rest[..count], PageToken.Write(call, order(rest[count - 1]))) : new ListPage<T>(rest, NextToken: null);
+        var size = call.Input.Number("MaxResults") ?? most;
+        var byKey = Comparer<T>.Create((a, b) => string.CompareOrdinal(keyOf(a), keyOf(b)) * direction);
+        var afterLastKey = all.Where(item => lastKey is null || string.CompareOrdinal(keyOf(item), lastKey) * direction > 0);
+        T[] rest = [.. afterLastKey.Order(byKey).Take(size + 1)]; // One more item shows whether a next page exists.
+        return rest.Length > size ? new ListPage<T>(rest[..size], PageToken.Write(call, keyOf(rest[size - 1]))) : new ListPage<T>(rest, NextToken: null);
     }
 
     public static string ByTime(DateTimeOffset time, string id) => $"{time.UtcTicks:D19} {id}";

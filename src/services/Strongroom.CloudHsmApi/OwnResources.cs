@@ -1,6 +1,5 @@
 namespace Strongroom.CloudHsmApi;
 
-/// <summary>Finds the resources of a request's caller.</summary>
 internal static class OwnResources
 {
     /// <exception cref="AwsException">There is no such cluster. The error is the same if another account has it.</exception>

@@ -1,6 +1,5 @@
 namespace Strongroom.CloudHsmApi;
 
-/// <summary>The errors of the CloudHSM API.</summary>
 internal static class Refusal
 {
     /// <summary>The request is invalid, or is not allowed in the current state.</summary>

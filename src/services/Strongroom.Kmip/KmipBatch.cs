@@ -13,7 +13,7 @@ public sealed class KmipBatch : IDisposable
     private string? _placeholder;
     private int _searched;
 
-    /// <summary>Counts an object that Locate examines, and throws above the limit. Always true, for queries.</summary>
+    /// <summary>Counts an object that Locate examines, and throws above the limit. Always true, for LINQ.</summary>
     public bool CountSearched(CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
@@ -28,7 +28,6 @@ public sealed class KmipBatch : IDisposable
         return buffer;
     }
 
-    /// <summary>Clears these bytes when the response has been written.</summary>
     public ReadOnlyMemory<byte> Own(ReadOnlyMemory<byte> secret)
     {
         _secrets.Add(secret);

@@ -53,7 +53,7 @@ internal sealed class KmipConnections(
             return;
         }
 
-        // An unfinished handshake counts as idle, so there is always room.
+        // Never null: at the limit, Admit closes an older unfinished handshake, because those count as idle.
         using var handshake = _load.Handshakes!.Admit(OpenConnections.EndReading(socket), address)!;
         try
         {
@@ -74,13 +74,15 @@ internal sealed class KmipConnections(
         }
     }
 
+    // Returns the client's address, also behind a load balancer. Null if the connection must be closed.
     private async Task<string?> FindClientAsync(Socket socket)
     {
         try
         {
             await using var stream = new NetworkStream(socket, ownsSocket: false);
             var peer = (IPEndPoint)socket.RemoteEndPoint!;
-            return (Proxies is null ? peer : await Proxies.FindClientAsync(peer, stream))?.Address.ToString();
+            var client = Proxies is null ? peer : await Proxies.FindClientAsync(peer, stream);
+            return client?.Address.ToString();
         }
         catch (Exception ended) when (ended is IOException or SocketException)
         {
@@ -114,7 +116,7 @@ internal sealed class KmipConnections(
         }
         catch (IOException failed) when (connection.HasReceived) // Not for a load balancer's port check.
         {
-            if (peer is null)
+            if (peer is null) // After the handshake, an IOException only means that the connection has ended.
             {
                 _load.CountFailedHandshake();
                 var cause = failed is TlsException ? failed.Message : "the client has disconnected. It may lack the endpoint's CA";
@@ -130,7 +132,8 @@ internal sealed class KmipConnections(
         await connection.CloseAsync(deadline.Token);
     }
 
-    // Returns false if the connection was replaced, or if the end of the message is unknown. No further message can be read then.
+    // Waits for one message, without a time limit for its first byte, and answers it. Returns false if no further
+    // message can be read: the connection was replaced, or an invalid head hides where the message ends.
     private async Task<bool> AnswerAsync(TlsConnection connection, OpenConnections.Connection admitted, KmipPeer peer, CancellationTokenSource deadline)
     {
         var head = new byte[TtlvCodec.HeadSize];

@@ -87,7 +87,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         }
     }
 
-    // Undo is not supported, so Choice refuses it. A batch that only reads may ask for it, and stops at an error.
+    // Reads the option Continue, Stop or Undo. Undo counts as Stop if the batch only reads. Otherwise Choice throws.
     private static bool ContinuesAfterError(Ttlv fields, Ttlv[] items)
     {
         var asksForUndo = fields.Find(BatchErrorContinuationOption, ItemType.Enumeration)?.Number == Undo;
@@ -97,6 +97,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
 
     private static bool IsReadOnly(Ttlv item) => Operations.IsReadOnly(item.Require(KmipTag.Operation).Choice<Operation>());
 
+    // Adds a batch item's operation and payload to the request. An invalid item sets Fault instead of throwing.
     private static KmipRequest ReadItem(Ttlv item, KmipRequest request)
     {
         try
@@ -127,11 +128,8 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
 
     private async Task<(Ttlv Answer, bool HasSucceeded)> AnswerAsync(Ttlv item, KmipRequest request, CancellationToken cancel)
     {
-        Ttlv Answer(int status, params Ttlv[] rest) =>
-            Ttlv.Of(
-                BatchItem,
-                [.. item.All(KmipTag.Operation).Take(1), .. item.All(UniqueBatchItemId).Take(1), Ttlv.Of(ResultStatus, ItemType.Enumeration, status), .. rest]
-            );
+        Ttlv[] echoed = [.. item.All(KmipTag.Operation).Take(1), .. item.All(UniqueBatchItemId).Take(1)];
+        Ttlv Answer(int status, params Ttlv[] rest) => Ttlv.Of(BatchItem, [.. echoed, Ttlv.Of(ResultStatus, ItemType.Enumeration, status), .. rest]);
 
         request = ReadItem(item, request with { Room = request.Room - TtlvCodec.SizeOf(Answer(Success)) });
         var call = new ServedCall("kmip") { Operation = request.Operation == Operation.Unknown ? ServedCall.Unknown : request.Operation.ToString() };

@@ -43,10 +43,10 @@ public sealed class KmipServer(DeploymentRecords records, Func<IPEndPoint?> addr
     private async Task<bool> ServeAsync(IPEndPoint listens, CancellationToken stop)
     {
         var identities = new IdentityStore(records);
-        var endpoint = records.Folder;
-        var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), log);
+        var folder = records.Folder;
+        var certificate = new ServedCertificate(Path.Combine(folder, "server.crt"), Path.Combine(folder, "server.key"), log);
         _ = certificate.Current; // Fails now if the files can't be used.
-        var rsa = Path.Combine(endpoint, RsaFile);
+        var rsa = Path.Combine(folder, RsaFile);
         Users = new UserCalls(identities, kms, time);
         var connections = new KmipConnections(certificate, new(rsa, rsa, log), kms, new KmipMessages(kms, Users, calls, time), calls, log)
         {

@@ -2,7 +2,6 @@ using static Strongroom.Kmip.KmipTag;
 
 namespace Strongroom.Kmip;
 
-/// <summary>The table of all operations.</summary>
 public static class Operations
 {
     /// <summary>The Protection Storage Mask of all objects, because the server decrypts them.</summary>

@@ -37,6 +37,7 @@ public static class ServerFacts
             .. IfAsked(AskCapabilities, Ttlv.Of(CapabilityInformation, IfAsked(AskCapabilities, capabilities))),
         ];
 
+        // Also drops the answers that the client's version lacks.
         IEnumerable<Ttlv> IfAsked(int question, params IEnumerable<Ttlv> answers) =>
             answers.Where(answer => asked.Contains(question) && Versions.Has(version, answer.Tag));
     }
@@ -44,7 +45,7 @@ public static class ServerFacts
     public static IEnumerable<Ttlv> DiscoverVersions(Ttlv request)
     {
         var offered = request.Items.Select(Versions.Read).OfType<int>();
-        var common = request.Items is [] ? Versions.All : Versions.All.Intersect(offered);
-        return common.Select(Versions.Write);
+        var usable = request.Items is [] ? Versions.All : Versions.All.Intersect(offered);
+        return usable.Select(Versions.Write);
     }
 }

@@ -39,7 +39,7 @@ public static class TtlvCodec
 
     public static int SizeOf(Ttlv item) => HeadSize + (int)Padded(LengthOf(item));
 
-    private static int LengthOf(Ttlv item) => FixedLength(item.Type) ?? item.Bytes.Length + item.Items.Sum(SizeOf);
+    private static int LengthOf(Ttlv item) => FixedLength(item.Type) ?? (item.Bytes.Length + item.Items.Sum(SizeOf));
 
     private static long Padded(long length) => (length + 7) & ~7;
 
@@ -105,16 +105,16 @@ public static class TtlvCodec
         };
     }
 
-    private static byte[] Write(Ttlv item, byte[] zeros)
+    private static byte[] Write(Ttlv item, byte[] zeroedBuffer)
     {
-        WriteInto(item, zeros);
-        return zeros;
+        WriteInto(item, zeroedBuffer);
+        return zeroedBuffer;
     }
 
     // Writes into a zeroed buffer and returns the padded size. A 4-byte value goes into the first half of 8 bytes.
-    private static int WriteInto(Ttlv item, Span<byte> zeros)
+    private static int WriteInto(Ttlv item, Span<byte> destination)
     {
-        var value = zeros[HeadSize..];
+        var value = destination[HeadSize..];
         var length = FixedLength(item.Type) ?? item.Bytes.Length;
         item.Bytes.Span.CopyTo(value);
         if (FixedLength(item.Type) is not null)
@@ -127,8 +127,8 @@ public static class TtlvCodec
             length += WriteInto(field, value[length..]);
         }
 
-        WriteInt32BigEndian(zeros, ((int)item.Tag << 8) | (int)item.Type);
-        WriteInt32BigEndian(zeros[4..], length);
+        WriteInt32BigEndian(destination, ((int)item.Tag << 8) | (int)item.Type);
+        WriteInt32BigEndian(destination[4..], length);
         return HeadSize + (int)Padded(length);
     }
 

@@ -131,16 +131,17 @@ internal static class TokenOwners
             : isPrivate && beginnings.All(beginning => beginning is not "");
     }
 
-    // Whether the beginning of a subject determines its owner. With isPublic, it needs a label such as repo:.
-    private static bool HasOwner(string beginning, bool isPublic)
+    // Whether a subject pattern's text before its first wildcard names one owner, as "repo:acme/" does.
+    // At a public issuer, that text must begin with a label such as "repo:".
+    private static bool HasOwner(string beginning, bool isPublicIssuer)
     {
-        if (Array.Find(Labels, label => beginning.StartsWith(label, StringComparison.Ordinal)) is { } found)
+        if (Array.Find(Labels, label => beginning.StartsWith(label, StringComparison.Ordinal)) is { } ownerLabel)
         {
-            return HasWholeName(beginning[found.Length..]);
+            return HasWholeName(beginning[ownerLabel.Length..]);
         }
 
         // A part of a label, as in rep*, would admit all owners.
-        return !isPublic && !Labels.Any(label => label.StartsWith(beginning, StringComparison.Ordinal));
+        return !isPublicIssuer && !Labels.Any(label => label.StartsWith(beginning, StringComparison.Ordinal));
     }
 
     // Whether a separator ends the name. Anybody can register acme-2, which the pattern acme* would admit.

@@ -40,11 +40,11 @@ internal static class UnknownValues
         let knownPart = WithoutUnknown(statement, outlook)
         where !ReferenceEquals(knownPart, statement) && knownPart.AppliesTo(request)
         let undecided = statement.Conditions.Except(knownPart.Conditions)
-        let words = undecided.Select(condition => condition.Words + KnownValues(condition, outlook, request))
+        let conditionTexts = undecided.Select(condition => condition.Words + KnownValues(condition, outlook, request))
         let verb = statement.ExceptResources ? "is not" : "is"
         let isResourceKnown = knownPart.Resources == statement.Resources
-        let resource = isResourceKnown ? [] : new[] { $"the key {verb} {string.Join(" or ", statement.Resources)}" }
-        select $"{(statement.IsDenial ? "not if" : "if")} {string.Join(" and ", words.Concat(resource))}";
+        let resourceTexts = isResourceKnown ? [] : new[] { $"the key {verb} {string.Join(" or ", statement.Resources)}" }
+        select $"{(statement.IsDenial ? "not if" : "if")} {string.Join(" and ", conditionTexts.Concat(resourceTexts))}";
 
     // Whether to keep a statement that depends on unknown values: a Deny in the worst case, an Allow in the best.
     private static bool CountsWhileOpen(Statement statement, Outlook outlook) =>
@@ -76,9 +76,9 @@ internal static class UnknownValues
 
     private static bool IsKnown(string key, Outlook outlook)
     {
-        // A forecast for an action is about all calls of a user, and only those with temporary credentials have a value for MFA.
-        var isOfAllCalls = outlook.Action is not null || outlook.IsForAllActions;
-        if (isOfAllCalls && key.Equals("aws:MultiFactorAuthPresent", StringComparison.OrdinalIgnoreCase))
+        // Such a forecast covers all calls of a user. MFA is then unknown: only temporary credentials have this key.
+        var coversAllCalls = outlook.Action is not null || outlook.IsForAllActions;
+        if (coversAllCalls && key.Equals("aws:MultiFactorAuthPresent", StringComparison.OrdinalIgnoreCase))
         {
             return false;
         }
@@ -92,14 +92,15 @@ internal static class UnknownValues
         return IsKnown(key, outlook.Known) || (outlook.Action is { } action && PolicyAction.All.GetValueOrDefault(action)?.CanHave(key) == false);
     }
 
-    private static bool IsKnown(string key, Known known) =>
+    // Whether the value of a condition key follows from the parts of the request that are known.
+    private static bool IsKnown(string key, Known knownParts) =>
         OfCaller.Contains(key)
-        || (known.HasFlag(Known.Session) && key.Equals("aws:userid", StringComparison.OrdinalIgnoreCase))
-        || (known.HasFlag(Known.Alias) && key.Equals("kms:RequestAlias", StringComparison.OrdinalIgnoreCase))
-        || (known.HasFlag(Known.EncryptionContext) && key.StartsWith("kms:EncryptionContext", StringComparison.OrdinalIgnoreCase))
+        || (knownParts.HasFlag(Known.Session) && key.Equals("aws:userid", StringComparison.OrdinalIgnoreCase))
+        || (knownParts.HasFlag(Known.Alias) && key.Equals("kms:RequestAlias", StringComparison.OrdinalIgnoreCase))
+        || (knownParts.HasFlag(Known.EncryptionContext) && key.StartsWith("kms:EncryptionContext", StringComparison.OrdinalIgnoreCase))
         || ConditionKeys.IsAlwaysAbsent(key)
-        || (known.HasFlag(Known.Origin) && OfOrigin.Contains(key))
-        || (known.HasFlag(Known.Resource) && (OfKey.Contains(key) || key.StartsWith("aws:ResourceTag/", StringComparison.OrdinalIgnoreCase)));
+        || (knownParts.HasFlag(Known.Origin) && OfOrigin.Contains(key))
+        || (knownParts.HasFlag(Known.Resource) && (OfKey.Contains(key) || key.StartsWith("aws:ResourceTag/", StringComparison.OrdinalIgnoreCase)));
 
     private static FrozenSet<string> Names(string names) => names.Split(' ').ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 }

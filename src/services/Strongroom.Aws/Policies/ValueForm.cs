@@ -37,7 +37,8 @@ internal static class ValueForm
         return reached[^1];
     }
 
-    // Also marks the positions after signs that can match an empty text, or with skipsAll all later positions.
+    // Marks the form's positions that are reachable without reading a letter, because *, !, ^ and ~ can match nothing.
+    // With skipsAll, the text has a * or a variable here, so all later positions are reachable.
     private static void SkipRuns(string form, bool[] reached, bool skipsAll)
     {
         for (var at = 0; at < form.Length; at++)

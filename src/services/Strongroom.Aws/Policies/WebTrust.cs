@@ -42,29 +42,29 @@ internal static class WebTrust
         return trust;
     }
 
-    /// <summary>Only an Allow that names the provider admits a token. A Deny also applies if it names everybody.</summary>
+    /// <summary>Checks a token against a trust policy. An Allow must name the provider. A Deny may name "*".</summary>
     /// <returns>Why the request is refused, or null if it is allowed. The text quotes the policy, so it is not for the caller.</returns>
     public static string? Refuse(ResourcePolicy trust, string providerArn, PolicyRequest request)
     {
-        var named = trust
+        var relevant = trust
             .Statements.Select((statement, at) => (Statement: statement, Number: at + 1))
             .Where(rule => Concerns(rule.Statement, providerArn) && rule.Statement.Names(request.Action))
             .ToArray();
-        var denial = Array.Find(named, rule => rule.Statement.IsDenial && rule.Statement.AppliesTo(request));
+        var denial = Array.Find(relevant, rule => rule.Statement.IsDenial && rule.Statement.AppliesTo(request));
         if (denial.Statement is not null)
         {
             return $"statement {denial.Number} of the trust policy denies it";
         }
 
-        var allows = Array.FindAll(named, rule => !rule.Statement.IsDenial);
-        var failed =
+        var allows = Array.FindAll(relevant, rule => !rule.Statement.IsDenial);
+        var unmetConditions =
             from rule in allows
             from condition in rule.Statement.Conditions
             where !condition.Holds(request, isDenial: false)
             select $"statement {rule.Number} of the trust policy requires that {condition.Words}";
         return allows.Any(rule => rule.Statement.AppliesTo(request))
             ? null
-            : string.Join("; ", failed.DefaultIfEmpty($"no statement of the trust policy allows it to {providerArn}"));
+            : string.Join("; ", unmetConditions.DefaultIfEmpty($"no statement of the trust policy allows it to {providerArn}"));
     }
 
     private static bool Concerns(Statement statement, string providerArn) =>
@@ -86,9 +86,9 @@ internal static class WebTrust
     // That is dangerous if a Deny then never applies, or if an Allow applies anyway.
     private static string? FindForeignClaim(Statement statement, ResourcePolicy trust)
     {
-        var isForTokens =
-            statement.Principals is { Names: [], Federated: not [] }
-            || (statement.Principals!.Names is ["*"] && !trust.Principals.Any() && trust.Providers.Any());
+        var namesOnlyProviders = statement.Principals is { Names: [], Federated: not [] };
+        bool TrustsOnlyProviders() => !trust.Principals.Any() && trust.Providers.Any();
+        var isForTokens = namesOnlyProviders || (statement.Principals!.Names is ["*"] && TrustsOnlyProviders());
         string[] prefixes = ["aws", "sts", "iam", .. trust.Providers.Select(IssuerOf)];
         return statement
             .Conditions.Where(condition => isForTokens && condition.NeedsValue == statement.IsDenial)

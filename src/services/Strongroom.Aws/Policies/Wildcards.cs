@@ -52,15 +52,15 @@ internal static partial class Wildcards
     /// <summary>Replaces variables by their values. Returns null if one has no value.</summary>
     public static string? Expand(string text, IReadOnlyDictionary<string, string[]> context)
     {
-        var isWhole = true;
+        var allHaveValues = true;
         var expanded = Variable()
             .Replace(text, variable =>
             {
                 var value = ValueOf(variable.Groups[1].Value, context);
-                isWhole &= value is not null;
+                allHaveValues &= value is not null;
                 return value ?? "";
             });
-        return isWhole ? expanded : null;
+        return allHaveValues ? expanded : null;
     }
 
     /// <summary>Whether a pattern contains a variable, or one of ${*}, ${?} and ${$}.</summary>
@@ -77,10 +77,11 @@ internal static partial class Wildcards
     /// <summary>Splits an ARN into its first five parts and the rest. Colons inside variables do not count.</summary>
     public static string[] ArnParts(string pattern) => ArnColon().Split(pattern, 6);
 
-    // ${*}, ${?} and ${$} are replaced by these characters. A key with several values can't be used here.
+    // Returns a variable's value, or else its default. Null if it has neither, or has several values.
+    // ${*}, ${?} and ${$} stand for the literal character.
     private static string? ValueOf(string variable, IReadOnlyDictionary<string, string[]> context)
     {
-        var (name, otherwise) = Parts(variable);
+        var (name, defaultValue) = Parts(variable);
         if (name is "*" or "?" or "$")
         {
             return name;
@@ -89,16 +90,17 @@ internal static partial class Wildcards
         return context.GetValueOrDefault(name) switch
         {
             [var only] => only,
-            null or [] => otherwise,
+            null or [] => defaultValue,
             _ => null,
         };
     }
 
     // A variable can have a default value: ${aws:PrincipalTag/team, 'everybody'}.
-    private static (string Name, string? Otherwise) Parts(string variable)
+    private static (string Name, string? Default) Parts(string variable)
     {
         var comma = variable.IndexOf(',', StringComparison.Ordinal);
-        return comma >= 0 && variable[(comma + 1)..].Trim() is ['\'', .. var otherwise, '\''] ? (variable[..comma].Trim(), otherwise) : (variable, null);
+        var afterComma = comma >= 0 ? variable[(comma + 1)..].Trim() : "";
+        return afterComma is ['\'', .. var unquoted, '\''] ? (variable[..comma].Trim(), unquoted) : (variable, null);
     }
 
     // After a mismatch, only the last * is extended by one character. So the time is at most proportional to the length of the pattern

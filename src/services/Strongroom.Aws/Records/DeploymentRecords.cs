@@ -179,9 +179,10 @@ public sealed class DeploymentRecords(string folder)
     }
 
     // Lets the KMS update this machine's copy, by a commit without writes. Returns false if it does not serve.
+    // If it reports a cause and other machines share the records, throws instead: the local copy may be stale.
     private bool Refresh()
     {
-        var answer = Reread().Local.Home == RecordHome.File ? new CommitAnswer(CommitOutcome.Away) : Ask(0, []);
+        var answer = Reread().Local.Home == RecordHome.File ? new CommitAnswer(CommitOutcome.Away) : Ask(version: 0, writes: []);
         if (answer is { Outcome: not CommitOutcome.Committed, Cause.Length: > 0 })
         {
             RequireSingleMachine(answer.Cause);
@@ -194,10 +195,10 @@ public sealed class DeploymentRecords(string folder)
     {
         if (Reread().Local is { Home: RecordHome.SharedKms } local)
         {
-            var need = local.Committed.Folders.Any()
+            var problem = local.Committed.Folders.Any()
                 ? "The cluster has several machines, and this one can't use their common records"
                 : "This machine has no copy of the shared records yet";
-            throw new IdentityException($"{need}: {cause.TrimEnd('.')}. Nothing was changed. Use another machine, or run: strongroom status");
+            throw new IdentityException($"{problem}: {cause.TrimEnd('.')}. Nothing was changed. Use another machine, or run: strongroom status");
         }
     }
 
@@ -210,7 +211,8 @@ public sealed class DeploymentRecords(string folder)
     private RecordSet? TryCommit(Func<RecordSet, RecordSet> change)
     {
         var (local, before, _) = Reread();
-        var answer = before.WritesTo(change(before)) is [_, ..] writes ? Ask(local.Version, writes) : new(CommitOutcome.Committed);
+        var writes = before.WritesTo(change(before));
+        var answer = writes is [] ? new CommitAnswer(CommitOutcome.Committed) : Ask(local.Version, writes);
         if (answer.Outcome == CommitOutcome.Away)
         {
             RequireSingleMachine(answer.Cause);
@@ -234,7 +236,8 @@ public sealed class DeploymentRecords(string folder)
         {
             var before = local.WithQueue();
             var after = local.Home == RecordHome.SharedKms ? before : change(before);
-            if (before.WritesTo(after) is not [_, ..] writes)
+            var writes = before.WritesTo(after);
+            if (writes is [])
             {
                 return local;
             }

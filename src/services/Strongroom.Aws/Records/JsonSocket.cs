@@ -23,9 +23,9 @@ public sealed class JsonSocket<TRequest, TAnswer>(JsonTypeInfo<TRequest> request
                 await JsonSerializer.SerializeAsync(stream, await answer(request, deadline.Token), answers, deadline.Token);
             }
         }
-        catch (Exception left) when (left is IOException or JsonException or OperationCanceledException)
+        catch (Exception error) when (error is IOException or JsonException or OperationCanceledException)
         {
-            // Nobody waits for the answer.
+            // The caller has disconnected, sent invalid JSON or run out of time, or the server is stopping.
         }
     }
 

@@ -39,6 +39,7 @@ public sealed class RecordSet
     public RecordSet Without<T>(RecordKind<T> kind, Func<T, bool> isMeant)
         where T : class => WithFolder(kind.Folder, In(kind.Folder).RemoveRange(All(kind).Where(isMeant).Select(kind.NameOf)));
 
+    /// <summary>Replaces all records of a kind with the given ones.</summary>
     public RecordSet WithOnly<T>(RecordKind<T> kind, IReadOnlyCollection<T> records)
         where T : class
     {
@@ -87,9 +88,8 @@ public sealed class RecordSet
         where T : class
     {
         var name = kind.NameOf(record);
-        return ReferenceEquals(folder.GetValueOrDefault(name)?.Parsed, record)
-            ? folder
-            : Put(folder, name, new Value(JsonSerializer.SerializeToUtf8Bytes(record, kind.Type)) { Parsed = record });
+        var isAlreadyStored = ReferenceEquals(folder.GetValueOrDefault(name)?.Parsed, record);
+        return isAlreadyStored ? folder : Put(folder, name, new Value(JsonSerializer.SerializeToUtf8Bytes(record, kind.Type)) { Parsed = record });
     }
 
     private static ImmutableSortedDictionary<string, Value> Put(ImmutableSortedDictionary<string, Value> folder, string name, Value value) =>
@@ -98,7 +98,7 @@ public sealed class RecordSet
     private ImmutableSortedDictionary<string, Value> In(string folder) => _folders.GetValueOrDefault(folder, NoRecords);
 
     private RecordSet WithFolder(string folder, ImmutableSortedDictionary<string, Value> records) =>
-        records == In(folder) ? this : new(new(_folders) { [folder] = records });
+        records == In(folder) ? this : new RecordSet(new(_folders) { [folder] = records });
 
     private sealed class Value(byte[] content)
     {

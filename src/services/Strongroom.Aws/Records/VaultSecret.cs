@@ -51,7 +51,7 @@ public sealed record VaultSecret(string Mount, string Id, string Key, string? Ci
         return generated.Length > 0 ? generated : [.. all.Take(1)];
     }
 
-    /// <summary>Counts all data keys as read. Use this when the records may lack the note of a read.</summary>
+    /// <summary>Marks all secrets as read. Use this when a client's read may be missing from the records.</summary>
     public static RecordSet AssumeRead(RecordSet records)
     {
         var unread = records.All(Kind).Where(secret => secret.IsUnread);
@@ -60,6 +60,6 @@ public sealed record VaultSecret(string Mount, string Id, string Key, string? Ci
 
     public static bool AreDifferent(IEnumerable<VaultSecret> secrets) => secrets.Select(secret => secret.Ciphertext).OfType<string>().Distinct().Count() > 1;
 
-    /// <summary>Returns the paths that have different data keys.</summary>
-    public static string[] Conflicts(RecordSet records) => [.. records.All(Kind).GroupBy(secret => secret.Path).Where(AreDifferent).Select(same => same.Key)];
+    public static string[] Conflicts(RecordSet records) =>
+        [.. records.All(Kind).GroupBy(secret => secret.Path).Where(AreDifferent).Select(atPath => atPath.Key)];
 }

@@ -5,13 +5,11 @@ using Strongroom.Aws.ApiModels;
 namespace Strongroom.Aws.Requests;
 
 /// <summary>Parses a CBOR request by the API's model, with the same result as <see cref="JsonInput"/>.</summary>
-internal sealed class CborInput
+internal sealed class CborInput(ReadOnlyMemory<byte> body)
 {
-    private readonly CborReader _reader;
-    private int _values;
-
     // The strict mode refuses invalid UTF-8. It accepts indefinite lengths, and numbers that are longer than necessary.
-    private CborInput(ReadOnlyMemory<byte> body) => _reader = new CborReader(body, CborConformanceMode.Strict);
+    private readonly CborReader _reader = new(body, CborConformanceMode.Strict);
+    private int _values;
 
     /// <exception cref="AwsException">SerializationException: the request is not CBOR or is too large, or a value has the wrong type.</exception>
     public static JsonObject Read(ReadOnlyMemory<byte> body, Shape shape)
@@ -29,7 +27,7 @@ internal sealed class CborInput
         }
         catch (Exception wrong) when (wrong is CborContentException or InvalidOperationException)
         {
-            // CborReader throws the second for the reserved bytes FC to FE.
+            // CborReader throws InvalidOperationException for the reserved bytes FC to FE.
             throw Malformed("The request is not valid CBOR, or a member occurs twice.");
         }
         catch (OverflowException)
@@ -52,8 +50,8 @@ internal sealed class CborInput
             throw Malformed($"The request has more than {RequestLimits.Values} values.");
         }
 
-        var found = Peek();
-        return (found, shape.Kind) switch
+        var state = Peek();
+        return (state, shape.Kind) switch
         {
             // Smithy: servers read undefined as null.
             (CborReaderState.Null or CborReaderState.SimpleValue, _) => _reader.ReadSimpleValue() is CborSimpleValue.Null or CborSimpleValue.Undefined
@@ -67,51 +65,51 @@ internal sealed class CborInput
             (CborReaderState.Tag, ShapeKind.Timestamp) => _reader.ReadTag() == CborTag.UnixTimeSeconds && IsNumber(Peek())
                 ? JsonValue.Create(ReadFraction())
                 : throw Malformed("A timestamp must be a number with the tag 1."),
-            (_, ShapeKind.Integer) when IsNumber(found) => JsonValue.Create(checked((int)ReadWhole())),
-            (_, ShapeKind.Long) when IsNumber(found) => JsonValue.Create(ReadWhole()),
-            (_, ShapeKind.Float or ShapeKind.Double) when IsNumber(found) => JsonValue.Create(ReadFraction()),
-            _ => throw Malformed($"{found} can not be converted to a {shape.Kind}"),
+            (_, ShapeKind.Integer) when IsNumber(state) => JsonValue.Create(checked((int)ReadWhole())),
+            (_, ShapeKind.Long) when IsNumber(state) => JsonValue.Create(ReadWhole()),
+            (_, ShapeKind.Float or ShapeKind.Double) when IsNumber(state) => JsonValue.Create(ReadFraction()),
+            _ => throw Malformed($"{state} can not be converted to a {shape.Kind}"),
         };
     }
 
     private JsonObject ReadMap(Shape shape)
     {
-        var read = new JsonObject();
+        var members = new JsonObject();
         _reader.ReadStartMap();
-        for (var found = Peek(); found != CborReaderState.EndMap; found = Peek())
+        for (var state = Peek(); state != CborReaderState.EndMap; state = Peek())
         {
-            var name = found is CborReaderState.TextString or CborReaderState.StartIndefiniteLengthTextString
+            var name = state is CborReaderState.TextString or CborReaderState.StartIndefiniteLengthTextString
                 ? _reader.ReadTextString()
                 : throw Malformed("The name of a member is not a text string.");
-            var member = shape.Kind == ShapeKind.Map ? shape.Item : shape.Members.GetValueOrDefault(name);
-            if (member is null)
+            var memberShape = shape.Kind == ShapeKind.Map ? shape.Item : shape.Members.GetValueOrDefault(name);
+            if (memberShape is null)
             {
                 Skip();
             }
-            else if (ReadValue(member) is { } value && !read.TryAdd(name, value))
+            else if (ReadValue(memberShape) is { } value && !members.TryAdd(name, value))
             {
                 throw Malformed($"The member {name} occurs twice.");
             }
         }
 
         _reader.ReadEndMap();
-        return read;
+        return members;
     }
 
     private JsonArray ReadList(Shape item)
     {
-        var read = new JsonArray();
+        var items = new JsonArray();
         _reader.ReadStartArray();
         while (Peek() != CborReaderState.EndArray)
         {
             if (ReadValue(item) is { } value)
             {
-                read.Add(value);
+                items.Add(value);
             }
         }
 
         _reader.ReadEndArray();
-        return read;
+        return items;
     }
 
     // Skips one value, with its tags and all that it contains. CborReader.SkipValue could do that too, but it would
@@ -119,11 +117,11 @@ internal sealed class CborInput
     private void Skip()
     {
         var depth = _reader.CurrentDepth;
-        CborReaderState found;
+        CborReaderState state;
         do
         {
-            found = Peek();
-            switch (found)
+            state = Peek();
+            switch (state)
             {
                 case CborReaderState.Tag:
                     _reader.ReadTag();
@@ -144,7 +142,7 @@ internal sealed class CborInput
                     _reader.SkipValue();
                     break;
             }
-        } while (found == CborReaderState.Tag || _reader.CurrentDepth > depth);
+        } while (state == CborReaderState.Tag || _reader.CurrentDepth > depth);
     }
 
     private CborReaderState Peek() => _reader.CurrentDepth <= RequestLimits.Depth ? _reader.PeekState() : throw Malformed("The request is nested too deeply.");

@@ -10,8 +10,6 @@ internal sealed class InputValidation
     private static readonly List<string> Nothing = [];
     private readonly List<string> _problems = [];
 
-    private InputValidation() { }
-
     /// <exception cref="AwsException">ValidationException, with a list of all errors.</exception>
     public static void Check(JsonObject input, Shape shape)
     {

@@ -9,12 +9,10 @@ namespace Strongroom.Aws.Requests;
 /// Parses a request according to the API's model. Like AWS, it skips unknown members and treats null as absent.
 /// It refuses duplicate members, because two parsers could use different ones.
 /// </summary>
-internal ref struct JsonInput
+internal ref struct JsonInput(ReadOnlySpan<byte> body)
 {
-    private Utf8JsonReader _reader;
+    private Utf8JsonReader _reader = new(body, new JsonReaderOptions { MaxDepth = RequestLimits.Depth });
     private int _values;
-
-    private JsonInput(ReadOnlySpan<byte> body) => _reader = new Utf8JsonReader(body, new JsonReaderOptions { MaxDepth = RequestLimits.Depth });
 
     /// <exception cref="AwsException">SerializationException: not JSON, too large, or a wrong type.</exception>
     public static JsonObject Read(ReadOnlySpan<byte> body, Shape shape)
@@ -76,7 +74,7 @@ internal ref struct JsonInput
 
     private JsonObject ReadObject(Shape shape)
     {
-        var read = new JsonObject();
+        var members = new JsonObject();
         while (_reader.Read() && _reader.TokenType != JsonTokenType.EndObject)
         {
             var name = _reader.GetString()!;
@@ -86,28 +84,28 @@ internal ref struct JsonInput
             {
                 _reader.Skip();
             }
-            else if (ReadValue(member) is { } value && !read.TryAdd(name, value))
+            else if (ReadValue(member) is { } value && !members.TryAdd(name, value))
             {
                 throw Malformed($"The member {name} occurs twice.");
             }
         }
 
-        return read;
+        return members;
     }
 
     private JsonArray ReadList(Shape item)
     {
-        var read = new JsonArray();
+        var items = new JsonArray();
         while (_reader.Read() && _reader.TokenType != JsonTokenType.EndArray)
         {
             // AWS ignores null in lists.
             if (ReadValue(item) is { } value)
             {
-                read.Add(value);
+                items.Add(value);
             }
         }
 
-        return read;
+        return items;
     }
 
     // 5.0 and 5e0 are also integers.

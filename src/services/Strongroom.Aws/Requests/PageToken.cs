@@ -18,7 +18,7 @@ public static class PageToken
         return Convert.ToBase64String([.. hash.AsSpan(0, ChecksumSize), .. Encoding.UTF8.GetBytes(last)]);
     }
 
-    /// <returns>The sort key in the token. Null if <see cref="Write"/> does not return this token for such a call.</returns>
+    /// <returns>The sort key in the token. Null if the token is damaged, or belongs to another list.</returns>
     public static string? Read(AwsCall call, string token)
     {
         var bytes = new byte[token.Length];

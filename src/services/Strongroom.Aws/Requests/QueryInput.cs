@@ -39,6 +39,7 @@ internal static class QueryInput
             : input;
     }
 
+    // Parses the value with this name, and removes its parameters from unread. Returns null if it is absent.
     private static JsonNode? Take(Dictionary<string, string> unread, string name, Shape shape)
     {
         if (shape.Kind == ShapeKind.Structure)
@@ -68,8 +69,8 @@ internal static class QueryInput
     private static JsonObject? TakeMembers(Dictionary<string, string> unread, string prefix, Shape shape)
     {
         var members = shape.Members.Select(member => KeyValuePair.Create(member.Key, Take(unread, prefix + member.Key, member.Value)));
-        var found = Members.Compact(new JsonObject(members));
-        return found.Count > 0 ? found : null;
+        var presentMembers = Members.Compact(new JsonObject(members));
+        return presentMembers.Count > 0 ? presentMembers : null;
     }
 
     // An empty list is sent as its name without a value.

@@ -22,7 +22,8 @@ public sealed class ApiHandler : IDisposable
     private readonly IOwnPath? _ownPath;
     private readonly ILogger _log;
 
-    /// <param name="unknown">Null except in development mode.</param>
+    /// <param name="unknown">Admits callers without a known access key. Null except in development mode.</param>
+    /// <param name="own">Answers one more path, which belongs to no AWS API.</param>
     public ApiHandler(
         IdentityStore identities,
         IReadOnlyList<IAwsApi> apis,

@@ -59,17 +59,17 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
             throw UnknownKey();
         }
 
-        var owner = current.FindKey(session.ParentKeyId);
+        var parentKey = current.FindKey(session.ParentKeyId);
         if (session.RoleId is null)
         {
-            var user = owner?.Caller ?? throw UnknownKey();
+            var user = parentKey?.Caller ?? throw UnknownKey();
             return CredentialOf(user with { AccessKeyId = session.KeyId, SessionBegan = session.Began });
         }
 
         // A role session ends with its parent: the access key or OIDC provider that began it. Parents with a session
         // prefix (ConsoleCredentials, chained sessions of earlier releases) are not checked. These end within an hour.
         var hasParent =
-            owner is not null
+            parentKey is not null
             || session.ParentKeyId.StartsWith(SessionTokens.KeyPrefix, StringComparison.Ordinal)
             || current.Record.AllProviders().Any(provider => provider.Id == session.ParentKeyId);
         if (!hasParent || Array.Find(current.Record.AllRoles(), role => role.Id == session.RoleId) is not { } role)

@@ -14,7 +14,6 @@ internal sealed class BodyQuota(long limit)
     private readonly LinkedList<Place> _places = [];
     private long _taken;
 
-    /// <summary>Registers a new body, which uses no memory yet.</summary>
     /// <param name="aborted">Also cancels <see cref="Place.Refused"/>.</param>
     public Place Begin(CancellationToken aborted)
     {
@@ -27,6 +26,7 @@ internal sealed class BodyQuota(long limit)
         return place;
     }
 
+    // Sets a body's size, then refuses the oldest bodies until the total is within the limit again.
     private void Take(Place place, long bytes)
     {
         List<Place>? refused = null;
@@ -69,7 +69,6 @@ internal sealed class BodyQuota(long limit)
 
         public long Bytes { get; set; }
 
-        /// <summary>Sets how much memory the body uses now.</summary>
         public void Take(long bytes) => quota.Take(this, bytes);
 
         public void Refuse()

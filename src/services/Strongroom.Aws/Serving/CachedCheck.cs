@@ -22,7 +22,8 @@ public sealed class CachedCheck<T>(Func<CancellationToken, Task<T>> check, TimeS
         Task<T> newest;
         lock (_lock)
         {
-            if (_newest.IsCompleted && (_began is not { } began || time.GetElapsedTime(began) >= fresh))
+            var isStale = _began is null || time.GetElapsedTime(_began.Value) >= fresh;
+            if (_newest.IsCompleted && isStale)
             {
                 _began = time.GetTimestamp();
                 _newest = Task.Run(CheckAsync);

@@ -23,7 +23,8 @@ public sealed class CallCounters
     {
         foreach (var ((api, operation), cell) in _cells)
         {
-            foreach (var (result, tally) in ((string, Tally)[])[("ok", cell.Done), ("refused", cell.Refused), ("failed", cell.Failed), ("left", cell.Left)])
+            (string, Tally)[] results = [("ok", cell.Done), ("refused", cell.Refused), ("failed", cell.Failed), ("left", cell.Left)];
+            foreach (var (result, tally) in results)
             {
                 yield return new Counter($"strongroom_calls_total{{{Labels(api, operation)},result=\"{result}\"}}", tally.Count);
             }
@@ -52,17 +53,16 @@ public sealed class CallCounters
         if (hasClientLeft)
         {
             cell.Left.Increment();
-            return;
         }
-
-        if (call.Error is null)
+        else if (call.Error is null)
         {
             cell.Done.Increment();
-            return;
         }
-
-        (isOwnFault ? cell.Failed : cell.Refused).Increment();
-        _errors.GetOrAdd((call.Api, call.Operation, call.Error), static _ => new Tally()).Increment();
+        else
+        {
+            (isOwnFault ? cell.Failed : cell.Refused).Increment();
+            _errors.GetOrAdd((call.Api, call.Operation, call.Error), static _ => new Tally()).Increment();
+        }
     }
 
     private static string Labels(string api, string operation) => $"api=\"{api}\",operation=\"{operation}\"";

@@ -59,7 +59,7 @@ internal static class CborOutput
         }
     }
 
-    // A node returns its number only as the type from which it was created. Its text works for all types.
+    // Takes the number as JSON text, because a JsonNode returns a number only as the type from which it was created.
     private static void WriteNumber(CborWriter writer, string number, bool isTime)
     {
         if (isTime)

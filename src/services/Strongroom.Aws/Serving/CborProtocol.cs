@@ -19,7 +19,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
     private const string Name = "rpc-v2-cbor";
     private const string MediaType = "application/cbor";
 
-    /// <summary>Whether a request is meant as CBOR. One of the two headers is enough, so errors are CBOR too.</summary>
+    /// <summary>Either header is enough, so that a request that lacks the other gets its error in CBOR.</summary>
     public static bool IsMeant(HttpRequest request) => request.Headers.ContainsKey(ProtocolHeader) || HasMediaType(request);
 
     public async Task AnswerAsync(HttpContext http, ServedCall call, string requestId)
@@ -37,15 +37,15 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
             CheckHeaders(http.Request);
             if (api is null && operation.Name == WebIdentity.WebSessions.Operation) // no API means STS
             {
-                var unsigned = CborInput.Read(await sts.Unsigned.ReadAsync(http), operation.Input);
-                var session = await sts.RunAsync(http, call, authenticated: null, operation.Name, unsigned);
+                var unsignedInput = CborInput.Read(await sts.Unsigned.ReadAsync(http), operation.Input);
+                var session = await sts.RunAsync(http, call, authenticated: null, operation.Name, unsignedInput);
                 await WriteAsync(http, StatusCodes.Status200OK, CborOutput.Bytes(session, operation.Output));
                 return;
             }
 
             var who = await authentication.RunAsync(http.Request, model.SigningName, mayBePresigned: false);
             call.Identify(who);
-            using var received = new ClearedBytes(who.Body);
+            using var clearedBody = new ClearedBytes(who.Body);
             var input = CborInput.Read(who.Body, operation.Input);
             var origin = CallOrigin.Of(http, who.Region);
             var signer = (who.Caller, who.Identities);
@@ -85,7 +85,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
             throw Malformed($"The header {ProtocolHeader} must be {Name}.");
         }
 
-        // Smithy requires the refusal of a target, because a proxy could check another operation than the one that runs.
+        // Smithy forbids these headers: a proxy could authorize the header's operation, while the path's one runs.
         if (request.Headers.ContainsKey(JsonProtocol.TargetHeader) || request.Headers.ContainsKey("X-Amzn-Target"))
         {
             throw Malformed($"A request in {Name} must not have the header X-Amz-Target or X-Amzn-Target.");
@@ -121,7 +121,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
         bool IsNamed(ServiceModel candidate) => service == candidate.TargetPrefix || service == $"{candidate.Namespace}.{candidate.TargetPrefix}";
     }
 
-    // The type is the error's absolute shape id. The message has the name that the model gives it, and "message" in errors that no model has.
+    // Writes an error. "__type" is its absolute shape id. The model says whether its text is "Message" or "message".
     private Task WriteErrorAsync(HttpContext http, int status, string code, string message)
     {
         var (api, model, _) = TargetOf(http.Request);

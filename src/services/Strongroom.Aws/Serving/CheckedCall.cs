@@ -36,15 +36,15 @@ internal static class CheckedCall
                 throw;
             }
 
-            var logged = api.LogsItself ? null : served; // Null if the server need not log this call.
-            logged?.Parameters = TrailMembers.Of(input, operation.Input);
+            var callToLog = api.LogsItself ? null : served; // Null skips the steps for the log below.
+            callToLog?.Parameters = TrailMembers.Of(input, operation.Input);
             if (!DelegatedCall.IsReading(operation.Name))
             {
-                logged?.BeginChange();
+                callToLog?.BeginChange();
             }
 
             var output = await api.AnswerAsync(Authorize(api, operation.Name, input, who, origin, requestId, now), cancel);
-            logged?.Response = TrailMembers.IdsIn(output);
+            callToLog?.Response = TrailMembers.IdsIn(output);
             served?.IsLogged = api.LogsItself;
             return output;
         }

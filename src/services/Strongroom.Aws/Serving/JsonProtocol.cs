@@ -27,7 +27,8 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
     public async Task AnswerAsync(HttpContext http, ServedCall call, string requestId)
     {
         var request = http.Request;
-        var (api, operation) = _targets.TryGetValue(request.Headers[TargetHeader].ToString(), out var target) ? target : (ApiOf(request), null);
+        var isKnownTarget = _targets.TryGetValue(request.Headers[TargetHeader].ToString(), out var target);
+        var (api, operation) = isKnownTarget ? target : (ApiOf(request), null);
         call.Api = api?.Model.SigningName ?? ServedCall.Unknown;
         try
         {
@@ -39,7 +40,7 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
             call.Operation = operation.Name;
             var who = await authentication.RunAsync(request, api.Model.SigningName, mayBePresigned: false);
             call.Identify(who);
-            using var received = new ClearedBytes(who.Body);
+            using var clearedBody = new ClearedBytes(who.Body);
             if (Stages.ShouldYield)
             {
                 await Task.Yield();
@@ -51,15 +52,11 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
             var output = await CheckedCall.AnswerAsync(api, operation, input, signer, origin, requestId, time.GetUtcNow(), http.RequestAborted, call);
             await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? null : output);
         }
-        catch (SignatureException refusal)
+        catch (Exception refusal) when (refusal is SignatureException or AwsException)
         {
-            call.Refuse(CodeOf(refusal.Problem), refusal);
-            await WriteErrorAsync(http, api, call.Error!, refusal.Message);
-        }
-        catch (AwsException refusal)
-        {
-            call.Refuse(refusal.Code, refusal);
-            await WriteErrorAsync(http, api, refusal.Code, refusal.Message);
+            var code = refusal is SignatureException wrong ? CodeOf(wrong.Problem) : ((AwsException)refusal).Code;
+            call.Refuse(code, refusal);
+            await WriteErrorAsync(http, api, code, refusal.Message);
         }
     }
 
@@ -89,17 +86,17 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
         return isFault ? StatusCodes.Status500InternalServerError : StatusCodes.Status400BadRequest;
     }
 
-    // The models spell this member differently: CloudHSM has Message, KMS has message.
+    // Writes an error. Its text is in the member "Message" for CloudHSM, and in "message" for KMS.
     private static Task WriteErrorAsync(HttpContext http, IAwsApi? api, string code, string message)
     {
         var model = api?.Model;
-        var spelling = model
+        var messageMember = model
             ?.Errors.Values.SelectMany(error => error.Members.Keys)
             .FirstOrDefault(name => name.Equals("message", StringComparison.OrdinalIgnoreCase));
         var error = new JsonObject { ["__type"] = api?.NameOfError(code) ?? code };
         if (message.Length > 0)
         {
-            error[spelling ?? "message"] = message;
+            error[messageMember ?? "message"] = message;
         }
 
         return WriteAsync(http, StatusOf(model, code), error);

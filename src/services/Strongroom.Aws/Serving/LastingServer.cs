@@ -21,6 +21,7 @@ public static class LastingServer
         var retry = FirstPause;
         return Background.RepeatAtOwnPaceAsync(TimeProvider.System, ServeOnceAsync, stop);
 
+        // Returns how long to wait before the next attempt.
         async Task<TimeSpan> ServeOnceAsync(CancellationToken cancel)
         {
             try

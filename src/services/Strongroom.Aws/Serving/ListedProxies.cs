@@ -43,7 +43,8 @@ public sealed class ListedProxies(DeploymentRecords records, ILogger log)
         }
         catch (Exception failed) when (failed is IOException or OperationCanceledException)
         {
-            if (failed is not (EndOfStreamException or ConnectionResetException))
+            var hasPeerClosed = failed is EndOfStreamException or ConnectionResetException;
+            if (!hasPeerClosed)
             {
                 log.NoProxyHeader(peer.Address);
             }

@@ -16,7 +16,7 @@ public sealed class ListenerLoad
     {
         Name = name;
 
-        // The process must still be able to open its logs, and to reach the HSMs.
+        // Leaves a third of the file descriptors free, so that the process can still open logs and reach the HSMs.
         Max = Math.Min(max, OpenFiles.Max / 3 * 2);
         Connections = new(Max, maxFromOneAddress);
     }

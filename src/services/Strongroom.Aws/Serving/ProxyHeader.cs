@@ -31,6 +31,7 @@ public static class ProxyHeader
 
             // Byte 12 is the version (2) and the command: 0x20 LOCAL, 0x21 PROXY.
             // Byte 13 is the protocol: 0x00 unknown, 0x11 TCP/IPv4, 0x21 TCP/IPv6.
+            // The content is the source address, the destination address, and then their ports.
             return (bytes[12], bytes[13], content.Length) switch
             {
                 (0x20, _, _) or (0x21, 0x00, _) => null,

@@ -22,9 +22,7 @@ internal sealed class QueryAnswer(string service, string version)
             [$"{action}Result"] = result,
             ["ResponseMetadata"] = new JsonObject { ["RequestId"] = requestId },
         };
-        return WantsJson(http)
-            ? WriteAsync(http, StatusCodes.Status200OK, new JsonObject { [name] = members })
-            : WriteAsync(http, StatusCodes.Status200OK, Element(name, members));
+        return WriteAsync(http, StatusCodes.Status200OK, json: new JsonObject { [name] = members }, name, members);
     }
 
     public Task WriteErrorAsync(HttpContext http, string requestId, int status, string code, string message)
@@ -39,10 +37,10 @@ internal sealed class QueryAnswer(string service, string version)
             },
             ["RequestId"] = requestId,
         };
-        return WantsJson(http) ? WriteAsync(http, status, members) : WriteAsync(http, status, Element("ErrorResponse", members));
+        return WriteAsync(http, status, json: members, xmlRoot: "ErrorResponse", xmlContent: members);
     }
 
-    // Some HTTP libraries list JSON among other types by default. Their SDKs expect XML.
+    // Accept must be exactly JSON. Some SDKs that expect XML list JSON among other types by default.
     private static bool WantsJson(HttpContext http) => string.Equals(http.Request.Headers.Accept, Json, StringComparison.OrdinalIgnoreCase);
 
     private XElement Element(string name, JsonNode value) =>
@@ -57,13 +55,9 @@ internal sealed class QueryAnswer(string service, string version)
             _ => new(_space + name, Printable(value.ToString())),
         };
 
-    private static Task WriteAsync(HttpContext http, int status, JsonObject answer) => WriteAsync(http, status, Json, JsonText.Bytes(answer));
-
-    private static Task WriteAsync(HttpContext http, int status, XElement answer) =>
-        WriteAsync(http, status, "text/xml", Encoding.UTF8.GetBytes(answer.ToString()));
-
-    private static async Task WriteAsync(HttpContext http, int status, string type, byte[] content)
+    private async Task WriteAsync(HttpContext http, int status, JsonObject json, string xmlRoot, JsonObject xmlContent)
     {
+        var (type, content) = WantsJson(http) ? (Json, JsonText.Bytes(json)) : ("text/xml", Encoding.UTF8.GetBytes(Element(xmlRoot, xmlContent).ToString()));
         http.Response.StatusCode = status;
         await http.Response.WriteBodyAsync(type, content, http.RequestAborted);
     }

@@ -50,19 +50,19 @@ public static class RequestBody
     {
         var body = Array.Empty<byte>();
         var length = 0;
-        using var place = Quota.Begin(request.HttpContext.RequestAborted);
+        using var quotaShare = Quota.Begin(request.HttpContext.RequestAborted);
         var isTooLarge = false;
         try
         {
             while (true)
             {
-                var read = await request.BodyReader.ReadAsync(place.Refused);
+                var read = await request.BodyReader.ReadAsync(quotaShare.Refused);
                 isTooLarge |= length + read.Buffer.Length > Limit;
-                var needed = isTooLarge ? 0 : length + (int)read.Buffer.Length;
-                if (isTooLarge || needed > body.Length)
+                var newLength = isTooLarge ? 0 : length + (int)read.Buffer.Length;
+                if (isTooLarge || newLength > body.Length)
                 {
                     using var clearedAfterResize = new ClearedBytes(body);
-                    Array.Resize(ref body, (int)BitOperations.RoundUpToPowerOf2((uint)needed));
+                    Array.Resize(ref body, (int)BitOperations.RoundUpToPowerOf2((uint)newLength));
                 }
 
                 if (!isTooLarge)
@@ -70,8 +70,8 @@ public static class RequestBody
                     read.Buffer.CopyTo(body.AsSpan(length));
                 }
 
-                length = needed;
-                place.Take(body.Length);
+                length = newLength;
+                quotaShare.Take(body.Length);
                 request.BodyReader.AdvanceTo(read.Buffer.End);
                 if (read.IsCompleted)
                 {

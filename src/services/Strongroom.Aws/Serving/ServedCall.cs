@@ -56,8 +56,8 @@ public sealed class ServedCall(string api)
 
     internal TrailPlace? Place { get; set; }
 
-    /// <summary>Call this before the call changes something or issues credentials. It does not begin if the log has no room for its event.</summary>
-    /// <exception cref="AwsException">The log can't be written.</exception>
+    /// <summary>Reserves room in the log. Call this before a call changes something or issues credentials.</summary>
+    /// <exception cref="AwsException">The log can't be written, so the change must not begin.</exception>
     public void BeginChange()
     {
         IsChange = true;
@@ -89,6 +89,5 @@ public sealed class ServedCall(string api)
         IsLogged = refusal is AwsException { IsLogged: true };
     }
 
-    // By Stopwatch.
     internal long Began { get; } = Stopwatch.GetTimestamp();
 }

@@ -23,7 +23,6 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
     private ((DateTime, long), (DateTime, long)) _servedFiles;
     private string? _loggedCause;
 
-    /// <summary>Returns the certificate for a new connection.</summary>
     /// <exception cref="CryptographicException">The files are unusable, and no earlier certificate is loaded.</exception>
     public SslStreamCertificateContext Current
     {
@@ -98,16 +97,16 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
         chain.ImportFromPemFile(certificate);
         var context = Files.CertificateContext.Create(leaf, chain);
 
-        // libssl refuses more than .NET does, for example short keys.
+        // Creating this context is a check: libssl refuses more than .NET does, for example short keys.
         using var trial = new TlsContext(leaf, context.IntermediateCertificates, new());
         return context;
     }
 
-    // Follows links, because Kubernetes renews a certificate behind a link that does not change. Default: no file.
+    // Returns default for a missing file. Follows links, because Kubernetes renews files behind an unchanged link.
     private static (DateTime Written, long Length) StateOf(string path)
     {
         var named = new FileInfo(path);
-        var target = named.Exists ? named.ResolveLinkTarget(returnFinalTarget: true) ?? named : null;
-        return target is FileInfo { Exists: true } file ? (file.LastWriteTimeUtc, file.Length) : default;
+        var linkTarget = named.Exists ? named.ResolveLinkTarget(returnFinalTarget: true) : null;
+        return (linkTarget ?? named) is FileInfo { Exists: true } file ? (file.LastWriteTimeUtc, file.Length) : default;
     }
 }

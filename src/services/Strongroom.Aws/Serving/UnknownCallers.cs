@@ -22,23 +22,23 @@ public sealed class UnknownCallers(string user, string region)
         // Unsigned requests need X-Amz-Target. Any web page can post a form to STS, but can't set this header.
         var isUnsigned =
             http.Headers.Authorization.Count == 0 && !http.Query.ContainsKey("X-Amz-Credential") && http.Headers.ContainsKey(JsonProtocol.TargetHeader);
-        var signed = isUnsigned ? null : Authorization.Read(SignedRequest.Of(http), mayBePresigned);
-        foreach (var known in identities.Record.Users.SelectMany(owner => owner.Keys))
+        var authorization = isUnsigned ? null : Authorization.Read(SignedRequest.Of(http), mayBePresigned);
+        foreach (var existingKey in identities.Record.Users.SelectMany(owner => owner.Keys))
         {
-            _issued.TryAdd(Unquoted(known.Id), true); // If it is deleted later, it must not count as unknown.
+            _issued.TryAdd(Unquoted(existingKey.Id), true); // If it is deleted later, it must not count as unknown.
         }
 
-        var id = signed is null ? null : Unquoted(signed.AccessKeyId);
-        var token = signed?.Token ?? http.Headers["X-Amz-Security-Token"].FirstOrDefault();
+        var id = authorization is null ? null : Unquoted(authorization.AccessKeyId);
+        var token = authorization?.Token ?? http.Headers["X-Amz-Security-Token"].FirstOrDefault();
         var isIssuedKey = id is not null && (UniqueId.IsIssued(id) || _issued.ContainsKey(id));
         if (isIssuedKey || (token is not null && sessions.IsIssued(token)))
         {
             return null;
         }
 
-        var keys = identities.Record.Users.Where(owner => owner.Account == identities.Record.Accounts[0] && owner.Name == user).SelectMany(owner => owner.Keys);
-        var credential = keys.Select(key => identities.FindKey(key.Id)).FirstOrDefault(found => found is not null);
-        var signedRegion = signed is not null && RegionName.IsValid(signed.Region) ? signed.Region : region;
+        var defaultUser = identities.Record.Users.Where(owner => owner.Account == identities.Record.Accounts[0] && owner.Name == user);
+        var credential = defaultUser.SelectMany(owner => owner.Keys).Select(key => identities.FindKey(key.Id)).OfType<Credential>().FirstOrDefault();
+        var signedRegion = authorization is not null && RegionName.IsValid(authorization.Region) ? authorization.Region : region;
         return credential is null ? null : (credential, signedRegion);
     }
 }

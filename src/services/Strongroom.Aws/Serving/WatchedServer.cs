@@ -11,7 +11,6 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
 {
     public const string HealthPath = "/healthz";
 
-    // Between two looks, an answer costs no more than the request itself.
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(0.5);
 
     /// <summary>Gets each call before its answer leaves. Null: calls are not logged.</summary>
@@ -43,7 +42,7 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
         {
             calls.Count(call, http);
 
-            // The client may have left before the answer began.
+            // OnStarting has not logged the call if the client left before the answer began.
             await LogAsync(http, call);
         }
     }

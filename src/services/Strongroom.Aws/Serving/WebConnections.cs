@@ -48,7 +48,7 @@ internal sealed class WebConnections(ListenerLoad load, ILogger log)
     {
         var served = http.Features.GetRequiredFeature<Served>();
 
-        // BeginRequest is false if the connection is being closed. Before its first answer, that is an abort.
+        // BeginRequest is false if the connection is being closed. If it has not answered yet, Close aborts it.
         if (!served.Admitted.BeginRequest() && !served.HasAnswered)
         {
             http.Abort();
@@ -87,7 +87,7 @@ internal sealed class WebConnections(ListenerLoad load, ILogger log)
         // Written before EndRequest, whose lock publishes it to the thread that closes the connection.
         public bool HasAnswered { get; set; }
 
-        // RequestClose lets the last response arrive, but it does not interrupt a TLS handshake.
+        // RequestClose lets the last response arrive. It can't interrupt a TLS handshake, so a new connection aborts.
         public void Close()
         {
             if (HasAnswered)

@@ -54,7 +54,8 @@ public sealed class WebOrigins(Func<IReadOnlyList<string>> read, RequestDelegate
             response.Headers.AccessControlExposeHeaders = ReadableHeaders;
         }
 
-        if (!HttpMethods.IsOptions(request.Method) || request.Headers.AccessControlRequestMethod.Count == 0)
+        var isPreflight = HttpMethods.IsOptions(request.Method) && request.Headers.AccessControlRequestMethod.Count > 0;
+        if (!isPreflight)
         {
             return answer(http);
         }

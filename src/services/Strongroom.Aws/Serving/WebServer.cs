@@ -31,7 +31,7 @@ public static class WebServer
     )
     {
         load ??= new(endPoint.ToString());
-        var open = new WebConnections(load, loggers.CreateLogger("api"));
+        var webConnections = new WebConnections(load, loggers.CreateLogger("api"));
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers);
         builder.Services.Configure<SocketTransportOptions>(options =>
@@ -69,10 +69,10 @@ public static class WebServer
                         listen.Use(next => connection => connections(connection, next));
                     }
 
-                    listen.Use(next => connection => open.ServeAsync(connection, next));
+                    listen.Use(next => connection => webConnections.ServeAsync(connection, next));
                     if (tls is not null)
                     {
-                        listen.Use(next => connection => tls.ServeAsync(connection, next, open.NoteFailedHandshake));
+                        listen.Use(next => connection => tls.ServeAsync(connection, next, webConnections.NoteFailedHandshake));
                     }
                 });
             });

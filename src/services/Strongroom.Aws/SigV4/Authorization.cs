@@ -95,8 +95,8 @@ internal sealed record Authorization(
         var parts = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var part in header[algorithm.Length..].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
-            var equals = part.IndexOf('=', StringComparison.Ordinal);
-            if (equals <= 0 || !parts.TryAdd(part[..equals], part[(equals + 1)..]))
+            var equalsAt = part.IndexOf('=', StringComparison.Ordinal);
+            if (equalsAt <= 0 || !parts.TryAdd(part[..equalsAt], part[(equalsAt + 1)..]))
             {
                 throw Incomplete($"'{part}' not a valid key=value pair (missing equal-sign) in Authorization header.");
             }

@@ -139,13 +139,13 @@ internal static partial class SignatureCheck
         Write(text, bodyHash);
     }
 
-    private static void Write(ArrayBufferWriter<byte> text, ReadOnlySpan<char> part, char? end = null)
+    private static void Write(ArrayBufferWriter<byte> text, ReadOnlySpan<char> part, char? separator = null)
     {
         var room = text.GetSpan(Encoding.UTF8.GetMaxByteCount(part.Length) + 1);
         var length = Encoding.UTF8.GetBytes(part, room);
-        if (end is { } last)
+        if (separator is not null)
         {
-            room[length++] = (byte)last;
+            room[length++] = (byte)separator.Value;
         }
 
         text.Advance(length);
@@ -210,10 +210,10 @@ internal static partial class SignatureCheck
 
     private static void CheckTime(Authorization authorization, DateTimeOffset now)
     {
-        var signed = TimeOf(authorization);
+        var signedAt = TimeOf(authorization);
         var earliest = now - (authorization.ValidFor is null ? Skew : PresignedFor);
         var latest = now + Skew;
-        if (signed < earliest)
+        if (signedAt < earliest)
         {
             throw new SignatureException(
                 SignatureProblem.Mismatch,
@@ -221,7 +221,7 @@ internal static partial class SignatureCheck
             );
         }
 
-        if (signed > latest)
+        if (signedAt > latest)
         {
             throw new SignatureException(
                 SignatureProblem.Mismatch,

@@ -26,7 +26,8 @@ public sealed class ConsoleCredentials(IdentityStore identities, TimeProvider ti
     {
         var caller = call.Caller;
         var now = time.GetUtcNow();
-        if (Array.Find(identities.Read().Record.AllRoles(), role => role.Id == caller.PrincipalId) is not { } role || caller.SessionBegan is not { } began)
+        var role = Array.Find(identities.Read().Record.AllRoles(), candidate => candidate.Id == caller.PrincipalId);
+        if (role is null || caller.SessionBegan is not { } began)
         {
             throw new AwsException("ValidationException", "The console issues temporary credentials only after a company login. Use an access key.");
         }

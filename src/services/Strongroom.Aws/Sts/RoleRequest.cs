@@ -65,6 +65,7 @@ internal sealed partial class RoleRequest
 
     public Role? FindRole(IdentityRecord record) => Array.Find(record.AllRoles(), role => role.Arn == Partitions.Stored(Arn));
 
+    /// <summary>Sets the new session's tags: the requested ones, and the transitive tags of its parent.</summary>
     /// <param name="parent">The caller's own session. Its transitive tags can't be replaced.</param>
     public void SetTags(IEnumerable<(string Key, string Value)> tags, string[] transitive, SessionScope? parent)
     {
@@ -86,7 +87,6 @@ internal sealed partial class RoleRequest
             ?? throw Invalid("Each transitive tag key must be the key of a session tag.");
     }
 
-    /// <summary>Returns the actions that policies must allow.</summary>
     public string[] ActionsWith(string action) => _tags is null ? [action] : [action, TagSession];
 
     public void AddTo(Dictionary<string, string[]> context, Role? role)
@@ -129,10 +129,10 @@ internal sealed partial class RoleRequest
                 return null;
             }
 
-            var size = PackedSize(scope);
-            if (size > 100)
+            var percent = PackedSize(scope);
+            if (percent > 100)
             {
-                throw Invalid($"The session's policies and tags take {size}% of the allowed size. Shorten them, or use PolicyArns.", "PackedPolicyTooLarge");
+                throw Invalid($"The session's policies and tags take {percent}% of the allowed size. Shorten them, or use PolicyArns.", "PackedPolicyTooLarge");
             }
 
             return scope;

@@ -19,9 +19,9 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
     public JsonObject Begin(Authentication.Authenticated caller, Dictionary<string, string> parameters, CallerRights rights)
     {
         var request = new RoleRequest(parameters);
-        if (Array.Find(Unsupported, parameters.ContainsKey) is { } unknown)
+        if (Array.Find(Unsupported, parameters.ContainsKey) is { } unsupported)
         {
-            throw RoleRequest.Invalid($"{unknown.Split('.')[0]} is not supported by this server.");
+            throw RoleRequest.Invalid($"{unsupported.Split('.')[0]} is not supported by this server.");
         }
 
         request.SetTags(TagSet.In(request.Lists["Tags"]), request.Lists.Texts("TransitiveTagKeys"), caller.Caller.Scope);
@@ -67,15 +67,15 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
         return Members.Compact(answer);
     }
 
-    private static Role Authorize(Authentication.Authenticated caller, RoleRequest request, CallerRights rights)
+    private static Role Authorize(Authentication.Authenticated signer, RoleRequest request, CallerRights rights)
     {
-        var role = request.FindRole(caller.Identities.Record) ?? throw Denied(Action);
+        var role = request.FindRole(signer.Identities.Record) ?? throw Denied(Action);
         request.AddTo(rights.Context, role);
         foreach (var action in request.ActionsWith(Action))
         {
-            var byOwnPolicies = rights.Decide(action, Partitions.Shown(role.Arn, caller.Region));
-            var byTrust = role.ReadTrust().Decide(caller.Caller, new PolicyRequest(action, request.Arn, rights.Context));
-            if (!byTrust.Allows(byOwnPolicies, isSameAccount: role.Account == caller.Caller.AccountId))
+            var byOwnPolicies = rights.Decide(action, Partitions.Shown(role.Arn, signer.Region));
+            var byTrust = role.ReadTrust().Decide(signer.Caller, new PolicyRequest(action, request.Arn, rights.Context));
+            if (!byTrust.Allows(byOwnPolicies, isSameAccount: role.Account == signer.Caller.AccountId))
             {
                 throw Denied(action);
             }
@@ -90,7 +90,7 @@ internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
 
         StsException Denied(string action, string reason = "") =>
             StsException.Denied(
-                $"User: {Partitions.Shown(caller.Caller.Arn, caller.Region)} is not authorized to perform: {action} on resource: {request.Arn}{reason}"
+                $"User: {Partitions.Shown(signer.Caller.Arn, signer.Region)} is not authorized to perform: {action} on resource: {request.Arn}{reason}"
             );
     }
 }

@@ -35,6 +35,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
         call.Api = "sts";
         try
         {
+            // Clients of other AWS services also arrive here. Their signature names that service.
             if (!IsQuery(http.Request) || SignedService(http.Request) is not (null or "sts"))
             {
                 throw RoleRequest.Invalid(services.Refusal, "InvalidAction");
@@ -88,8 +89,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
             _ => [(name, value.ToString())],
         };
 
-    // Runs the operation and fills in its event. A new session is logged as a change, so its event is kept as long
-    // as those of other changes.
+    // Runs the operation and fills in its trail event. A new session is logged as a change, and is kept as long.
     private async Task<JsonObject> RunLoggedAsync(
         HttpContext http,
         ServedCall call,
@@ -164,8 +164,8 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
         }
 
         var seconds = DefaultSession;
-        var isValid =
-            !parameters.TryGetValue("DurationSeconds", out var asked) || int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out seconds);
+        var asked = parameters.GetValueOrDefault("DurationSeconds");
+        var isValid = asked is null || int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out seconds);
         if (!isValid || seconds is < MinSession or > MaxSession)
         {
             throw RoleRequest.Invalid(
@@ -195,7 +195,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
     private static bool IsForWebIdentity(Dictionary<string, string> parameters) =>
         (parameters.GetValueOrDefault("Action"), parameters.GetValueOrDefault("Version")) is (WebSessions.Operation, Version);
 
-    // The caller is null only for AssumeRoleWithWebIdentity. Authentication refuses all other requests without a signature.
+    // Returns the caller and the parameters. The caller is null for AssumeRoleWithWebIdentity, which may be unsigned.
     private async Task<(Authentication.Authenticated?, Dictionary<string, string>)> ReadAsync(HttpContext http, ServedCall call)
     {
         var request = http.Request;

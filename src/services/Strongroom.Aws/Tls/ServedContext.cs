@@ -22,11 +22,11 @@ public sealed class ServedContext(Func<SslStreamCertificateContext> certificate,
         get
         {
             var current = certificate();
-            var other = second?.Invoke();
+            var currentSecond = second?.Invoke();
             var served = _served;
-            if (served.Certificate != current || served.Second != other || Stopwatch.GetElapsedTime(served.LoadedAt) > Lifetime)
+            if (served.Certificate != current || served.Second != currentSecond || Stopwatch.GetElapsedTime(served.LoadedAt) > Lifetime)
             {
-                served = Load(current, other, options);
+                served = Load(current, currentSecond, options);
                 _served = served;
             }
 

@@ -39,7 +39,8 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
             return ValueTask.FromCanceled<ReadResult>(cancellationToken);
         }
 
-        return _hasUnexamined || _hasEnded || Decrypt() ? new(Result(isCanceled: false)) : ReadMoreAsync(cancellationToken);
+        var hasResult = _hasUnexamined || _hasEnded || Decrypt();
+        return hasResult ? ValueTask.FromResult(Result(isCanceled: false)) : ReadMoreAsync(cancellationToken);
     }
 
     public override bool TryRead(out ReadResult result)
@@ -109,7 +110,7 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
         return _hasEnded || read.IsCanceled;
     }
 
-    // Returns false if more records are needed.
+    // Appends plaintext to the buffer, or notes the end of the stream. Returns false if more TLS records are needed.
     private bool Decrypt()
     {
         if (!session.HasReadAhead)

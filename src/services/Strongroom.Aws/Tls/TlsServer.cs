@@ -14,28 +14,25 @@ namespace Strongroom.Aws.Tls;
 /// TLS for the web server, through libssl. .NET's SslStream is slower, and leaves plaintext in buffers that we can't clear. It also checks a
 /// client's certificate only after the handshake (dotnet/runtime#18837), but AWS's specification of XKS requires the handshake to fail.
 /// </summary>
-public sealed class TlsServer
+/// <param name="certificate">Called for each connection. Returns the same object until the certificate is renewed.</param>
+/// <param name="refuseClient">See <see cref="TlsOptions.RefuseClient"/>. Null: clients need no certificate.</param>
+/// <exception cref="CryptographicException">The certificate or its key can't be used.</exception>
+public sealed class TlsServer(Func<SslStreamCertificateContext> certificate, Func<IReadOnlyList<byte[]>, string?>? refuseClient = null)
 {
     private static readonly TimeSpan HandshakeWithin = TimeSpan.FromSeconds(10);
 
     // Time limit for sending the last alert.
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
 
-    private readonly ServedContext _context;
-
-    /// <param name="certificate">Called for each connection. Returns the same object until the certificate is renewed.</param>
-    /// <param name="refuseClient">See <see cref="TlsOptions.RefuseClient"/>. Null: clients need no certificate.</param>
-    /// <exception cref="CryptographicException">The certificate or its key can't be used.</exception>
-    public TlsServer(Func<SslStreamCertificateContext> certificate, Func<IReadOnlyList<byte[]>, string?>? refuseClient = null)
-    {
-        var options = new TlsOptions
+    private readonly ServedContext _context = new(
+        certificate,
+        new TlsOptions
         {
             AllowsTls12 = true,
             AllowsResumption = refuseClient is null,
             RefuseClient = refuseClient,
-        };
-        _context = new(certificate, options);
-    }
+        }
+    );
 
     internal Func<bool> ShouldYield { get; init; } = static () => Stages.ShouldYield;
 
@@ -87,7 +84,8 @@ public sealed class TlsServer
         }
     }
 
-    private static async Task<bool> AcceptAsync(TlsSession session, IDuplexPipe network, Action<string> failed)
+    // Exchanges records until the handshake is done. Returns false if it fails, times out, or the client disconnects.
+    private static async Task<bool> AcceptAsync(TlsSession session, IDuplexPipe network, Action<string> onFailure)
     {
         using var deadline = new CancellationTokenSource(HandshakeWithin);
         try
@@ -106,12 +104,12 @@ public sealed class TlsServer
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {
-            failed("no handshake within the deadline");
+            onFailure("no handshake within the deadline");
             return false;
         }
         catch (TlsException refused)
         {
-            failed(refused.Message);
+            onFailure(refused.Message);
             deadline.CancelAfter(Linger);
             await FlushAsync(session, network, deadline.Token);
 

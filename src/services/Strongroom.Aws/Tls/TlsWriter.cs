@@ -58,7 +58,7 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
             return network.FlushAsync(cancellationToken);
         }
 
-        _sending = FlushLaterAsync(); // Short output is sent in the background.
+        _sending = FlushLaterAsync(); // A busy server sends short output as a later stage: see Stages.
         return default;
     }
 
@@ -90,9 +90,10 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
 
     private async ValueTask<FlushResult> FlushAfterDeferredAsync(CancellationToken cancel)
     {
-        if ((await _sending.WaitAsync(cancel)).IsCanceled)
+        var deferred = await _sending.WaitAsync(cancel);
+        if (deferred.IsCanceled)
         {
-            network.CancelPendingFlush();
+            network.CancelPendingFlush(); // No caller saw that cancellation, so apply it to this flush.
         }
 
         session.Send(network);

@@ -5,7 +5,7 @@ using Strongroom.Aws.Records;
 
 namespace Strongroom.Aws.Upgrades;
 
-/// <summary>The single document in which release 0.1 stored all identities. This class is the only entrance to its folder.</summary>
+/// <summary>The single document in which release 0.1 stored all identities.</summary>
 public static class EarlierIdentities
 {
     /// <summary>Serializes identities. Equal identities give equal bytes.</summary>

@@ -32,25 +32,26 @@ internal static class IssuerClient
         http.DefaultRequestHeaders.UserAgent.ParseAdd("Strongroom");
         try
         {
-            var found = new OpenIdConnectConfiguration(Encoding.UTF8.GetString(await http.GetByteArrayAsync(address)));
-            if (found.Issuer != provider.Url)
+            var discovery = new OpenIdConnectConfiguration(Encoding.UTF8.GetString(await http.GetByteArrayAsync(address)));
+            if (discovery.Issuer != provider.Url)
             {
-                throw new IdentityException($"It names another issuer: {found.Issuer}");
+                throw new IdentityException($"It names another issuer: {discovery.Issuer}");
             }
 
-            if (!Uri.TryCreate(found.JwksUri, UriKind.Absolute, out var keys) || keys.Scheme != Uri.UriSchemeHttps)
+            if (!Uri.TryCreate(discovery.JwksUri, UriKind.Absolute, out var keys) || keys.Scheme != Uri.UriSchemeHttps)
             {
                 throw new IdentityException("Its jwks_uri is missing, or is not an https URL.");
             }
 
             address = keys; // An error names the address that failed.
             var published = Encoding.UTF8.GetString(await http.GetByteArrayAsync(address));
-            var isKeySet = JsonNode.Parse(published) is JsonObject set && set.TryGetPropertyValue("keys", out var list) && list is null or JsonArray;
+            var isKeySet = JsonNode.Parse(published) is JsonObject json && json.TryGetPropertyValue("keys", out var list) && list is null or JsonArray;
             return isKeySet ? published : throw new IdentityException("The answer is not a JSON Web Key Set.");
         }
         catch (Exception failed) when (IsFetchFailure(failed))
         {
-            throw new IdentityException($"{address}: {(failed is HttpRequestException ? failed.GetBaseException() : failed).Message}", failed);
+            var cause = failed is HttpRequestException ? failed.GetBaseException() : failed;
+            throw new IdentityException($"{address}: {cause.Message}", failed);
         }
     }
 

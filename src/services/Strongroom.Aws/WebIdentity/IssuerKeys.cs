@@ -125,7 +125,8 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         try
         {
             answer = await IssuerClient.FetchAsync(provider);
-            return new(empty with { Keys = IssuerFiles.CheckKeys(answer) }, IsAnswered: true, time.GetTimestamp(), Fault: null);
+            var fetched = empty with { Keys = IssuerFiles.CheckKeys(answer) };
+            return new Attempt(fetched, IsAnswered: true, time.GetTimestamp(), Fault: null);
         }
         catch (Exception failed)
         {
@@ -159,6 +160,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         }
     }
 
+    // Starts a fetch, unless one is running or the last one ended less than `pause` ago. Does not wait for it.
     private Entry FetchIfDue(OidcProvider provider, TimeSpan pause)
     {
         var source = PublishedKeys.SourceOf(provider);
@@ -186,6 +188,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
 
     private bool IsCurrent(PublishedKeys keys) => keys.At > time.GetUtcNow() - MaxAge && keys.At < time.GetUtcNow() + Skew;
 
+    // Changed keys are stored at once. Unchanged ones are stored again after a while, so that they don't expire.
     private bool Replaces(PublishedKeys fetched, PublishedKeys? stored) =>
         stored is null || !IsCurrent(stored) || fetched.At - stored.At >= ConfirmAfter || (fetched.At > stored.At && !fetched.HasSameKeys(stored));
 

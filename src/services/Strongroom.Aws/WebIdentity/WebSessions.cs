@@ -52,15 +52,15 @@ internal sealed class WebSessions(IdentityStore identities, SessionTokens sessio
 
     private async Task<(IdentityRecord, OidcProvider)> ValidateAsync(WebToken token, string account, CancellationToken cancel)
     {
-        var (_, before) = await FindAsync();
+        var (_, before) = await ReadCurrentProviderAsync();
         var keys = await issuers.FindAsync(before, token.KeyId, cancel);
 
         // An admin may have changed the provider during the fetch. If its key source changed, no key is trusted.
-        var (record, provider) = await FindAsync();
+        var (record, provider) = await ReadCurrentProviderAsync();
         await token.ValidateAsync(provider, provider.KeySource == before.KeySource ? keys : [], time.GetUtcNow());
         return (record, provider);
 
-        async Task<(IdentityRecord, OidcProvider)> FindAsync()
+        async Task<(IdentityRecord, OidcProvider)> ReadCurrentProviderAsync()
         {
             await identities.Records.FollowAsync(needsKms: false, cancel);
             var all = identities.Read().Record;

@@ -9,7 +9,7 @@ using Strongroom.Aws.Sts;
 namespace Strongroom.Aws.WebIdentity;
 
 /// <summary>A JSON Web Token that a caller presents. Its claims count only after <see cref="ValidateAsync"/>. Each refusal is an <see cref="StsException"/>.</summary>
-internal sealed class WebToken
+internal sealed class WebToken(JsonWebToken token, JsonObject claims)
 {
     private const int MaxLength = 20_000;
     private const int MaxName = 600;
@@ -24,23 +24,14 @@ internal sealed class WebToken
     // As in AWS.
     private static readonly TimeSpan Skew = TimeSpan.FromMinutes(5);
 
-    private readonly JsonWebToken _token;
-    private readonly JsonObject _claims;
+    private readonly JsonObject _claims = claims;
 
-    private WebToken(JsonWebToken token, JsonObject claims)
-    {
-        _token = token;
-        _claims = claims;
-        Issuer = RequireText(claims, "iss");
-        Subject = RequireText(claims, "sub");
-    }
+    public string Issuer { get; } = RequireText(claims, "iss");
 
-    public string Issuer { get; }
-
-    public string Subject { get; }
+    public string Subject { get; } = RequireText(claims, "sub");
 
     /// <summary>Empty if the token names no key.</summary>
-    public string KeyId => _token.Kid ?? "";
+    public string KeyId => token.Kid ?? "";
 
     /// <summary>The session tags, in AWS's nested or flattened form.</summary>
     public (string Key, string Value)[] Tags =>
@@ -92,7 +83,7 @@ internal sealed class WebToken
             // A null time compares as false. So a token needs the claim exp, but not nbf.
             LifetimeValidator = (begins, ends, _, _) => ends > now.UtcDateTime - Skew && !(begins > now.UtcDateTime + Skew),
         };
-        if (await new JsonWebTokenHandler().ValidateTokenAsync(_token, rules) is { IsValid: false } result)
+        if (await new JsonWebTokenHandler().ValidateTokenAsync(token, rules) is { IsValid: false } result)
         {
             throw result.Exception switch
             {
@@ -115,14 +106,13 @@ internal sealed class WebToken
         }
     }
 
-    /// <summary>Returns the token's audiences that are registered.</summary>
+    /// <summary>Returns the token's audiences that the provider lists. The claim azp can replace aud.</summary>
     public string[] AudiencesOf(OidcProvider provider)
     {
         var usesAzp = provider.ChecksAzp && Texts(_claims["azp"]) is not [];
         return [.. Texts(_claims[usesAzp ? "azp" : "aud"]).Intersect(provider.Audiences)];
     }
 
-    /// <summary>Returns the condition keys that the session keeps.</summary>
     public Dictionary<string, string[]> SessionKeys(OidcProvider provider) =>
         new()
         {
@@ -149,8 +139,11 @@ internal sealed class WebToken
             ? text
             : throw Invalid($"The token needs a claim {claim} of 1 to {MaxName} printable characters.");
 
-    private static string[] Texts(JsonNode? claim) =>
-        [.. (claim is JsonArray items ? items.AsEnumerable() : [claim]).OfType<JsonValue>().Select(value => value.ToString())];
+    private static string[] Texts(JsonNode? claim)
+    {
+        var values = claim is JsonArray items ? items.AsEnumerable() : [claim];
+        return [.. values.OfType<JsonValue>().Select(value => value.ToString())];
+    }
 
     private static JsonObject ObjectOf(JsonNode? claim) =>
         claim is null ? [] : claim as JsonObject ?? throw Invalid($"The claim {TagsClaim} and its principal_tags must be objects.");

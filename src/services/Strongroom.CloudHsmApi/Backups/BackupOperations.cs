@@ -136,7 +136,7 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
         throw Refusal.Invalid($"Backup {backup.Backup} is in state {BackupDocument.State(backup)}. It must be in state {needed}.");
     }
 
-    // Returns why the repository could not be used; null if it could.
+    // Syncs the backup with its deletion notice, a file in the repository. Returns the cause of a failure, or null.
     private async Task<string?> UpdateNoticeAsync(AwsCall call, CancellationToken cancel)
     {
         try
@@ -153,7 +153,7 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
     private JsonObject Change(AwsCall call, Func<BackupEntry, BackupEntry> change)
     {
         var id = call.Input.Text("BackupId");
-        var changed = records.ChangeSettingsOfBackup(id, record => record.With(change(record.OwnBackup(call, id)))).OwnBackup(call, id);
-        return new JsonObject { ["Backup"] = BackupDocument.Write(changed) };
+        var changed = records.ChangeSettingsOfBackup(id, record => record.With(change(record.OwnBackup(call, id))));
+        return new JsonObject { ["Backup"] = BackupDocument.Write(changed.OwnBackup(call, id)) };
     }
 }

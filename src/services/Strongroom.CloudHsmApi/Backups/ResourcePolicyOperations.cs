@@ -28,6 +28,7 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
 
     private static string? Show(AwsCall call, BackupEntry backup) => backup.Policy is null ? null : call.Rights.Show(backup.Policy, backup.PolicyIds);
 
+    // Checks a new policy, and returns its principals' unique ids. A later user with the same name then gets no access.
     private Dictionary<string, string> PrincipalIdsOf(AwsCall call, string document)
     {
         try
@@ -39,11 +40,11 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
                 throw new PolicyException($"{uselessDenial}.");
             }
 
-            var deleted = backup.Policy is null ? [] : call.Rights.FindDeleted(SharedBackups.ReadPolicy(backup.Policy), backup.PolicyIds);
+            var deletedPrincipals = backup.Policy is null ? [] : call.Rights.FindDeleted(SharedBackups.ReadPolicy(backup.Policy), backup.PolicyIds);
 
             // A backup can be shared with an account before that is created.
-            var invited = policy.Principals.Where(PrincipalBinding.IsAccount).Except(policy.Denied);
-            return call.Rights.Bind(policy.Principals.Except(invited).Except(deleted.Select(entry => entry.Id)));
+            var allowedAccounts = policy.Principals.Where(PrincipalBinding.IsAccount).Except(policy.Denied);
+            return call.Rights.Bind(policy.Principals.Except(allowedAccounts).Except(deletedPrincipals.Select(entry => entry.Id)));
         }
         catch (PolicyException malformed)
         {

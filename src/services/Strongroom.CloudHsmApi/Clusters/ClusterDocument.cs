@@ -14,6 +14,9 @@ internal static class ClusterDocument
     public static JsonObject Write(ClusterEntry cluster, ClusterSnapshot snapshot, GetCertificatesReply? certificates, string? trouble)
     {
         var (state, message) = State(cluster, snapshot);
+
+        // Scripts sign the certificate signing request as soon as it is shown. So hide it while HSM tasks still run.
+        var isTooEarlyForCsr = cluster is { Stage: ClusterStage.New, Tasks.Length: > 0 };
         var document = new JsonObject
         {
             ["BackupPolicy"] = "DEFAULT",
@@ -35,8 +38,7 @@ internal static class ClusterDocument
             ),
             ["VpcId"] = Vpc(cluster),
             ["NetworkType"] = "IPV4",
-            // Scripts sign the certificate signing request as soon as it is shown. So it is shown only when the cluster can be initialized.
-            ["Certificates"] = Certificates(cluster is { Stage: ClusterStage.New, Tasks.Length: > 0 } ? null : certificates),
+            ["Certificates"] = Certificates(isTooEarlyForCsr ? null : certificates),
             ["TagList"] = TagList.Write(cluster.Tags),
             ["Mode"] = cluster.Mode,
         };

@@ -20,7 +20,8 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         }
 
         var subnets = call.Input.Texts("SubnetIds");
-        if (subnets.CountBy(subnet => subnet).FirstOrDefault(subnet => subnet.Value > 1).Key is { } repeated)
+        var countsBySubnet = subnets.CountBy(subnet => subnet);
+        if (countsBySubnet.FirstOrDefault(count => count.Value > 1).Key is { } repeated)
         {
             throw Refusal.Invalid($"SubnetIds contains {repeated} more than once. Name one subnet for each Availability Zone.");
         }
@@ -74,10 +75,8 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
             return record.With(old with { HsmType = type ?? old.HsmType, RetentionDays = days });
         });
         var (cluster, snapshot) = await watch.LookAsync(changed.OwnCluster(call, id), cancel);
-        return new JsonObject
-        {
-            ["Cluster"] = ClusterDocument.Write(cluster, snapshot, await fleet.ReadCertificatesAsync(id, snapshot, cancel), trouble: null),
-        };
+        var certificates = await fleet.ReadCertificatesAsync(id, snapshot, cancel);
+        return new JsonObject { ["Cluster"] = ClusterDocument.Write(cluster, snapshot, certificates, trouble: null) };
     }
 
     public JsonObject Delete(AwsCall call)
@@ -111,12 +110,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
     private static string ChooseMode(string type, string? asked, BackupEntry? source)
     {
         var defaultMode = type == HsmTypes.Oldest ? "FIPS" : null;
-        var mode = asked ?? source?.Mode ?? defaultMode;
-        if (mode is null)
-        {
-            throw Refusal.Invalid($"Mode is required for HsmType {type}: FIPS or NON_FIPS.");
-        }
-
+        var mode = asked ?? source?.Mode ?? defaultMode ?? throw Refusal.Invalid($"Mode is required for HsmType {type}: FIPS or NON_FIPS.");
         if (type == HsmTypes.Oldest && mode != "FIPS")
         {
             throw Refusal.Invalid($"HsmType {type} supports the mode FIPS only.");

@@ -20,8 +20,8 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
         {
             // Read the record first, then strongroom.json. If the API changes a cluster between the two, the record has changed too, and both are read again.
             var before = records.Current;
-            var followed = SyncWithDeployment(before, fleet.Read());
-            if (ReferenceEquals(followed, before) || TryReplace(before, followed))
+            var synced = SyncWithDeployment(before, fleet.Read());
+            if (ReferenceEquals(synced, before) || TryReplace(before, synced))
             {
                 return;
             }
@@ -50,9 +50,11 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
         }
     }
 
+    // Compare-and-swap: returns false if the API's record is no longer `expected`.
     private bool TryReplace(ApiRecord expected, ApiRecord next) =>
         ReferenceEquals(next, records.Change(record => ReferenceEquals(record, expected) ? next : record));
 
+    // Stores the stage that the HSMs report, if it is later than the recorded one. Returns the cluster's current entry.
     private ClusterEntry RecordStage(ClusterEntry cluster, ClusterSnapshot snapshot)
     {
         var record = records.Current;

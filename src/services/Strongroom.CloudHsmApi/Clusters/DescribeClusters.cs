@@ -3,7 +3,6 @@ using Strongroom.CloudHsmApi.Work;
 
 namespace Strongroom.CloudHsmApi.Clusters;
 
-/// <summary>The operation DescribeClusters, with its filters and pages.</summary>
 internal sealed class DescribeClusters(ApiFile records, IHsmFleet fleet, ClusterWatch watch, TimeProvider time, Troubles troubles)
 {
     private const int MaxListed = 25;
@@ -12,13 +11,13 @@ internal sealed class DescribeClusters(ApiFile records, IHsmFleet fleet, Cluster
     {
         var filters = Filters.Read(call.Input, "clusterIds", "vpcIds", "states");
         var now = time.GetUtcNow();
-        var asked = records.Current.Clusters.Where(cluster =>
+        var candidates = records.Current.Clusters.Where(cluster =>
             cluster.BelongsTo(call)
             && (cluster.Deleted is not { } deleted || now - deleted < ClusterEntry.ListedAfterDeletion)
             && filters.Admit("clusterIds", cluster.Cluster)
             && filters.Admit("vpcIds", ClusterDocument.Vpc(cluster))
         );
-        var observed = await Task.WhenAll(asked.Select(cluster => watch.LookAsync(cluster, cancel)));
+        var observed = await Task.WhenAll(candidates.Select(cluster => watch.LookAsync(cluster, cancel)));
         var matches = observed.Where(entry => filters.Admit("states", ClusterDocument.State(entry.Cluster, entry.Snapshot).State));
         var page = ListPage.Of(matches, entry => ListPage.ByTime(entry.Cluster.Created, entry.Cluster.Cluster), call, MaxListed);
         var documents = await Task.WhenAll(page.Items.Select(entry => ShowAsync(entry.Cluster, entry.Snapshot, cancel)));

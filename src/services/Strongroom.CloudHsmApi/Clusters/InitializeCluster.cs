@@ -31,7 +31,7 @@ internal sealed class InitializeCluster(ApiFile records, IHsmFleet fleet, Cluste
             throw Refusal.Invalid($"The certificates were refused: {refusal.Cause}");
         }
 
-        await watch.LookAsync(cluster, cancel);
+        await watch.LookAsync(cluster, cancel); // Records the cluster's new stage.
         return new JsonObject
         {
             ["State"] = "INITIALIZE_IN_PROGRESS",

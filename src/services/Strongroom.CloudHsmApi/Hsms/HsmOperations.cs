@@ -43,7 +43,7 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         var id = call.Input.Text("ClusterId");
         var (cluster, snapshot) = await watch.LookAsync(ClusterOperations.NotDeleting(records.Current.OwnCluster(call, id)), cancel);
         var hsm = Find(call.Input, cluster, snapshot);
-        while (!await TryDeleteAsync(call, id, hsm, snapshot, cancel)) { }
+        while (!await TryDeleteAsync(call, id, hsm, snapshot, cancel)) { } // Repeats if another deletion interfered.
 
         BeginWork(id);
         return new JsonObject { ["HsmId"] = hsm.Hsm };
@@ -102,7 +102,8 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
 
     private void RequireRoomForHsm(ApiRecord record, ClusterEntry cluster)
     {
-        var count = fleet.Read().Hsms.Where(hsm => hsm.Cluster == cluster.Cluster).Select(hsm => hsm.Hsm).Union(cluster.Tasks.Select(task => task.Hsm)).Count();
+        var existing = fleet.Read().Hsms.Where(hsm => hsm.Cluster == cluster.Cluster).Select(hsm => hsm.Hsm);
+        var count = existing.Union(cluster.Tasks.Select(task => task.Hsm)).Count();
         if (count >= ClusterLimits.MaxHsms)
         {
             throw Refusal.Invalid($"Cluster {cluster.Cluster} already has the maximum of {ClusterLimits.MaxHsms} HSMs.");
@@ -125,9 +126,9 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         var eni = input.OptionalText("EniId");
         var ip = input.OptionalText("EniIp");
         var named = id ?? eni ?? ip ?? throw Refusal.Invalid("One of HsmId, EniId and EniIp is required.");
-        var ofTasks = cluster.Tasks.Select(task => new HsmSnapshot(task.Hsm, task.Zone, task.Address ?? "", State: null, Cause: ""));
+        var pendingHsms = cluster.Tasks.Select(task => new HsmSnapshot(task.Hsm, task.Zone, task.Address ?? "", State: null, Cause: ""));
         return snapshot
-            .Hsms.Concat(ofTasks)
+            .Hsms.Concat(pendingHsms)
             .FirstOrDefault(hsm => (id is null || hsm.Hsm == id) && (eni is null || hsm.EniId == eni) && (ip is null || hsm.Address == ip))
             ?? throw Refusal.NotFound("HSM", named);
     }
@@ -138,13 +139,10 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         {
             await check();
         }
-        catch (HsmRefusedException refusal)
+        catch (Exception error) when (error is HsmRefusedException or RefusalException or HsmUnreachableException)
         {
-            throw Refusal.Invalid(refusal.Cause);
-        }
-        catch (Exception refusal) when (refusal is RefusalException or HsmUnreachableException)
-        {
-            throw Refusal.Invalid(refusal.Message);
+            var cause = error is HsmRefusedException refusal ? refusal.Cause : error.Message;
+            throw Refusal.Invalid(cause);
         }
     }
 }

@@ -18,12 +18,10 @@ internal interface IHsmFleet
     /// <summary>The cluster's certificates, each in PEM. Null if no HSM has any, or if none answers.</summary>
     Task<GetCertificatesReply?> ReadCertificatesAsync(string cluster, ClusterSnapshot snapshot, CancellationToken cancel);
 
-    /// <summary>Checks whether an HSM can be created for this cluster.</summary>
     /// <param name="address">The requested address; null for any address.</param>
     /// <exception cref="RefusalException">The HSM can't be created. The message says why.</exception>
     Task CheckNewAsync(ClusterEntry cluster, string zone, IPAddress? address, CancellationToken cancel);
 
-    /// <summary>Checks whether an HSM can be removed from this cluster.</summary>
     /// <param name="cluster">An initialized cluster.</param>
     /// <exception cref="RefusalException">The HSM can't be removed. The message says why.</exception>
     Task CheckRemovalAsync(ClusterEntry cluster, string hsm, bool isLast, CancellationToken cancel);

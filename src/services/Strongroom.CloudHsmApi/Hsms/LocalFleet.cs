@@ -242,7 +242,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
         var hsms = LocalHsmsOf(cluster.Cluster);
         var leaving = hsms.FirstOrDefault(other => other.Hsm == hsm);
-        if (hsms.All(other => other.Hsm == hsm))
+        if (hsms.All(other => other.Hsm == hsm)) // Also true if the cluster has no HSM here any more.
         {
             await EraseAsync(hsm, cancel);
             await _membership.ForgetAsync(cluster.DeployedIn(layout), hsm, cancel);
@@ -281,11 +281,12 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         }
     }
 
-    // The API has no admin's password, so it can't prove that an admin approves.
+    // The API can add or remove HSMs only with auto-join on, because it has no admin's password to approve that.
     private async Task RequireAutoJoinAsync(ClusterEntry cluster, string command, CancellationToken cancel)
     {
         await using var client = await _clusters.ConnectAsync(cluster.DeployedIn(layout), cancel);
-        if (!(await client.ListSettingsAsync(cancel)).Any(setting => setting is { Name: "auto-join", Value: "on" }))
+        var settings = await client.ListSettingsAsync(cancel);
+        if (!settings.Any(setting => setting is { Name: "auto-join", Value: "on" }))
         {
             throw new RefusalException(
                 $"The setting auto-join of {cluster.Cluster} is off, so an admin must approve changes of its HSMs. Use the command {command}, or switch the setting on: cloudhsm-cli cluster setting set --auto-join on."
@@ -372,11 +373,11 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         }
 
         var address = wanted.Address is null ? null : IPAddress.Parse(wanted.Address);
-        var model = FindWithExternalKey(cluster);
-        return new NewHsm(model?.RootOfTrust ?? RootsOfTrust.InFile, wanted.Zone, Ceremony(LocalHsmsOf(cluster.Cluster)), address)
+        var externalKeySource = FindWithExternalKey(cluster);
+        return new NewHsm(externalKeySource?.RootOfTrust ?? RootsOfTrust.InFile, wanted.Zone, Ceremony(LocalHsmsOf(cluster.Cluster)), address)
         {
             Id = id,
-            Like = model is null ? null : layout.Hsm(model.Id),
+            Like = externalKeySource is null ? null : layout.Hsm(externalKeySource.Id),
         };
     }
 

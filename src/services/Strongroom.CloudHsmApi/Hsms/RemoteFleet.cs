@@ -46,8 +46,8 @@ internal sealed class RemoteFleet(Layout layout, TimeProvider time)
 
     public async Task RemoveAsync(PoolHost host, DeployedCluster cluster, string hsm, CancellationToken cancel)
     {
-        // Before an interruption, the cluster may already have removed it.
-        if ((await _clusters.DescribeAsync(cluster, cancel)).Hsms.Any(member => member.Hsm == hsm))
+        var members = (await _clusters.DescribeAsync(cluster, cancel)).Hsms;
+        if (members.Any(member => member.Hsm == hsm)) // An interrupted run may already have removed it.
         {
             await new HsmMembership(layout, time).RemoveRemoteAsync(cluster, hsm, () => PoolHosts.EraseAsync(host, hsm, cancel), [], cancel);
         }

@@ -19,7 +19,8 @@ internal static class TagConditions
 
         if (NamedResources.IdOf(call) is { } id)
         {
-            foreach (var tag in record.Find(id)?.Tags ?? Array.Find(record.Backups, backup => backup.Backup == id)?.Tags ?? [])
+            var resourceTags = record.Find(id)?.Tags ?? Array.Find(record.Backups, backup => backup.Backup == id)?.Tags;
+            foreach (var tag in resourceTags ?? [])
             {
                 call.Rights.AddNamed($"aws:ResourceTag/{tag.Key}", tag.Value);
             }

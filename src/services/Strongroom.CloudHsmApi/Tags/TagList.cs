@@ -8,7 +8,8 @@ internal static class TagList
     /// <exception cref="AwsException">The tags break a rule.</exception>
     public static ResourceTag[] Read(JsonObject input)
     {
-        ResourceTag[] tags = [.. (input["TagList"]?.AsArray() ?? []).Select(tag => new ResourceTag(tag!.AsObject().Text("Key"), tag.AsObject().Text("Value")))];
+        var items = (input["TagList"]?.AsArray() ?? []).Select(item => item!.AsObject());
+        ResourceTag[] tags = [.. items.Select(item => new ResourceTag(item.Text("Key"), item.Text("Value")))];
         if (tags.Length > MaxTags)
         {
             throw Refusal.Tag($"A resource has at most {MaxTags} tags.");

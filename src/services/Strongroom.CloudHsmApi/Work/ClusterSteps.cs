@@ -10,7 +10,6 @@ namespace Strongroom.CloudHsmApi.Work;
 /// <param name="dead">Replaces HSMs that no longer start; null if people do that.</param>
 internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatch watch, BackupSteps backups, DeadHsms? dead, ILogger log)
 {
-    /// <summary>The next step of a cluster; null if there is none.</summary>
     public Func<CancellationToken, Task>? Next(ClusterEntry cluster) =>
         cluster switch
         {
@@ -135,7 +134,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
     private static bool HasNothingToKeep(HsmSnapshot hsm, HsmTask task) =>
         hsm.State is HsmState.Blank or HsmState.Unaccepted || (task.IsUnfinished && hsm.State is null or HsmState.Failed);
 
-    // An HSM that was deleted while it was being created has a new task now. That task must stay.
+    // Compares whole tasks, not HSM ids. An HSM that was deleted during its creation has a new task, which must stay.
     private static ClusterEntry WithoutTask(HsmTask done, ClusterEntry cluster) => cluster with { Tasks = [.. cluster.Tasks.Where(task => task != done)] };
 
     private void Change(ClusterEntry cluster, Func<ClusterEntry, ClusterEntry> change) =>

@@ -20,7 +20,6 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
     // Since when each HSM has been found dead at every check.
     private readonly ConcurrentDictionary<string, long> _dead = new(StringComparer.Ordinal);
 
-    /// <summary>Returns a check for dead HSMs if one is due in an idle, active cluster with several HSMs.</summary>
     public Func<CancellationToken, Task>? Next(ClusterEntry cluster)
     {
         var wasJustChecked = _looked.TryGetValue(cluster.Cluster, out var last) && time.GetElapsedTime(last) < Interval;
@@ -33,6 +32,7 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
         return hasSeveralHsms ? cancel => LookAsync(cluster, cancel) : null;
     }
 
+    // Adds a task that creates a replacement for one HSM that has been dead for ReplaceAfter.
     private async Task LookAsync(ClusterEntry cluster, CancellationToken cancel)
     {
         _looked[cluster.Cluster] = time.GetTimestamp();

@@ -13,7 +13,7 @@ internal sealed class Troubles(TimeProvider time)
 
     private readonly ConcurrentDictionary<string, (string Cause, RetryPause Pause, long Since)> _all = new(StringComparer.Ordinal);
 
-    /// <summary>Why the last attempt failed; null if it succeeded or if there was none.</summary>
+    /// <summary>Null if the last attempt succeeded, or if there was none.</summary>
     public string? Of(string subject) => _all.TryGetValue(subject, out var trouble) ? trouble.Cause : null;
 
     public bool MayTry(string subject) => !_all.TryGetValue(subject, out var trouble) || time.GetElapsedTime(trouble.Since) >= trouble.Pause.Length;

@@ -46,6 +46,12 @@ internal static class AesCipher
             return CipherInParts.Begin(request, parameters, cipher, tagSize: 0, generatedIv);
         }
 
+        return RunGcm(request, parameters, key, iv, generatedIv);
+    }
+
+    private static Ttlv?[] RunGcm(KmipRequest request, Ttlv parameters, ReadOnlySpan<byte> key, ReadOnlyMemory<byte> iv, Ttlv? generatedIv)
+    {
+        var payload = request.Payload;
         var associated = payload.Find(AuthenticatedEncryptionAdditionalData, ItemType.ByteString)?.Bytes ?? default;
         var tag = payload.Find(AuthenticatedEncryptionTag, ItemType.ByteString)?.Bytes;
         var tagSize = parameters.Count(TagLength) ?? tag?.Length ?? Aead.TagSize;
@@ -55,7 +61,7 @@ internal static class AesCipher
             throw Refusals.Of(Reason.GeneralFailure, $"A tag has {MinTagSize} to {Aead.TagSize} bytes.");
         }
 
-        if (encrypts)
+        if (request.Operation == Operation.Encrypt)
         {
             return CipherInParts.Begin(request, parameters, new AeadSealStream(key, iv.Span, associated.Span), tagSize, generatedIv);
         }
@@ -81,11 +87,11 @@ internal static class AesCipher
     {
         var given = payload.Find(IvCounterNonce, ItemType.ByteString)?.Bytes;
         bool? randomIv = parameters.Find(RandomIv, ItemType.Boolean) is { } flag ? flag.Number == 1 : null;
-        var bits = parameters.Count(IvLength);
-        var size = given?.Length ?? bits / 8 ?? algorithm.IvSize;
+        var ivBits = parameters.Count(IvLength);
+        var size = given?.Length ?? (ivBits / 8) ?? algorithm.IvSize;
         var minGcmSize = given is null ? Aead.NonceSize : 1;
         var fitsMode = algorithm == CipherAlgorithm.AesGcm ? size >= minGcmSize && size <= Aead.MaxNonceSize : size == algorithm.IvSize;
-        var fitsIvLength = bits is null || bits == size * 8 || bits == size; // some clients give the length in bytes
+        var fitsIvLength = ivBits is null || ivBits == size * 8 || ivBits == size; // some clients give the length in bytes
         if (!fitsMode || !fitsIvLength)
         {
             throw Refusals.Invalid($"An IV of {size} bytes does not fit the mode or IvLength.");

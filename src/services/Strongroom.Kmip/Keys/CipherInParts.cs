@@ -17,7 +17,8 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
         request.Peer.EndCipher();
         var parts = new CipherInParts(cipher, (request.Operation, request.Id), TtlvCodec.Write(parameters), tagSize);
         request.Peer.Cipher = parts;
-        return parts.Run(request, isLast: !request.Payload.Flag(InitIndicator) || request.Payload.Flag(FinalIndicator), iv);
+        var hasMoreParts = request.Payload.Flag(InitIndicator) && !request.Payload.Flag(FinalIndicator);
+        return parts.Run(request, isLast: !hasMoreParts, iv);
     }
 
     public static Ttlv?[] Continue(KmipRequest request) =>
@@ -28,16 +29,20 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
     public void Dispose() => cipher.Dispose();
 
     // Whether a request is a later part of this stream. Its parameters, if it repeats them, must be the same.
-    private bool IsContinuedBy(KmipRequest request) =>
-        !request.Payload.Only(UniqueIdentifier, CryptographicParameters, Data, CorrelationValue, InitIndicator, FinalIndicator).Flag(InitIndicator)
-        && (request.Operation, request.Id) == purpose
-        && request.Payload.Require(CorrelationValue).Bytes.Span.SequenceEqual(_correlation)
-        && request.Payload.Find(CryptographicParameters)?.IsSameAs(TtlvCodec.Read(parameters)) != false;
+    private bool IsContinuedBy(KmipRequest request)
+    {
+        var payload = request.Payload;
+        payload.Only(UniqueIdentifier, CryptographicParameters, Data, CorrelationValue, InitIndicator, FinalIndicator);
+        return !payload.Flag(InitIndicator)
+            && (request.Operation, request.Id) == purpose
+            && payload.Require(CorrelationValue).Bytes.Span.SequenceEqual(_correlation)
+            && (payload.Find(CryptographicParameters)?.IsSameAs(TtlvCodec.Read(parameters)) ?? true);
+    }
 
     private Ttlv?[] Run(KmipRequest request, bool isLast, Ttlv? iv)
     {
-        var isWhole = isLast && request.Payload.All(CorrelationValue) is [];
-        var field = isWhole ? request.Payload.Require(Data, ItemType.ByteString) : request.Payload.Find(Data, ItemType.ByteString);
+        var isOnlyPart = isLast && request.Payload.All(CorrelationValue) is [];
+        var field = isOnlyPart ? request.Payload.Require(Data, ItemType.ByteString) : request.Payload.Find(Data, ItemType.ByteString);
         var data = (field?.Bytes ?? default).Span;
         var output = request.Batch.NewSecret(data.Length + RoomForEnd);
         var gcm = cipher as AeadSealStream; // Exactly one of gcm and block is set.

@@ -51,7 +51,7 @@ public sealed class KeyWrapping
             throw Refusals.Invalid($"This mode can't wrap {plain.Length} bytes. Use the TTLV encoding.");
         }
 
-        var output = new byte[plain.Length + (4 * HalfBlock)];
+        var output = new byte[plain.Length + (4 * HalfBlock)]; // Room for the padding and the integrity check value.
         var length = BlockCipher.Encrypt(cipher, BytesOf(ofKey, key), default, padding: false, plain.Span, output);
         return WithKeyValue(content, Ttlv.Of(KeyValue, output.AsMemory(0, length)), _description.As(KeyWrappingData));
     }
@@ -85,21 +85,22 @@ public sealed class KeyWrapping
     // Copies an object with another Key Value and Key Wrapping Data. Null removes the wrapping data.
     private static Ttlv WithKeyValue(Ttlv content, Ttlv value, Ttlv? wrapping)
     {
-        var fields = content.Require(KeyBlock).Items.Where(field => field.Tag != KeyWrappingData).Select(field => field.Tag == KeyValue ? value : field);
-        return Ttlv.Of(content.Tag, content.Items.Select(field => field.Tag == KeyBlock ? Ttlv.Of(KeyBlock, [.. fields, wrapping]) : field));
+        var keptFields = content.Require(KeyBlock).Items.Where(field => field.Tag != KeyWrappingData);
+        var block = Ttlv.Of(KeyBlock, [.. keptFields.Select(field => field.Tag == KeyValue ? value : field), wrapping]);
+        return Ttlv.Of(content.Tag, content.Items.Select(field => field.Tag == KeyBlock ? block : field));
     }
 
-    private static ReadOnlySpan<byte> BytesOf(AttributeSet ofKey, Ttlv key) =>
-        ofKey.Type == ObjectType.SymmetricKey
-        && ofKey[CryptographicAlgorithm]?.Number == (int)Algorithm.Aes
-        && ofKey[UsageLimits] is null
+    private static ReadOnlySpan<byte> BytesOf(AttributeSet keyAttributes, Ttlv key) =>
+        keyAttributes.Type == ObjectType.SymmetricKey
+        && keyAttributes[CryptographicAlgorithm]?.Number == (int)Algorithm.Aes
+        && keyAttributes[UsageLimits] is null
         && ObjectContent.MaterialOf(key) is (KeyFormat.Raw, { Length: 16 or 24 or 32 } bytes)
             ? bytes.Span
             : throw Refusals.Of(Reason.FeatureNotSupported, "The wrapping key must be an AES key without Usage Limits.");
 
-    private CipherAlgorithm CipherOf(AttributeSet ofKey)
+    private CipherAlgorithm CipherOf(AttributeSet keyAttributes)
     {
-        var parameters = _key.Find(CryptographicParameters) ?? ofKey.Require(CryptographicParameters);
+        var parameters = _key.Find(CryptographicParameters) ?? keyAttributes.Require(CryptographicParameters);
         var mode = parameters.Only(AttributeRule.CipherFields).Require(BlockCipherMode).Choice<Mode>();
         return mode == Mode.NistKeyWrap ? CipherAlgorithm.AesWrap : CipherAlgorithm.AesWrapPad;
     }

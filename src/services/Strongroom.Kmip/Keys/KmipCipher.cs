@@ -78,7 +78,9 @@ public static class KmipCipher
             return EvpKey.FromPkcs8(AsymmetricKeys.Convert(attributes, format, material.Span, KeyFormat.Pkcs8, secrets).Span);
         }
 
-        var numbers = new AsnReader(AsymmetricKeys.Convert(attributes, format, material.Span, KeyFormat.Pkcs1, secrets), AsnEncodingRules.DER).ReadSequence();
+        // PKCS#1's RSAPublicKey is a sequence of the modulus and the exponent.
+        var pkcs1 = AsymmetricKeys.Convert(attributes, format, material.Span, KeyFormat.Pkcs1, secrets);
+        var numbers = new AsnReader(pkcs1, AsnEncodingRules.DER).ReadSequence();
         return EvpKey.OpenRsaPublic(numbers.ReadInteger().ToByteArray(isUnsigned: true), numbers.ReadInteger().ToByteArray(isUnsigned: true));
     }
 

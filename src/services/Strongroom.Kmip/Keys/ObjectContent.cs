@@ -26,7 +26,8 @@ public static class ObjectContent
         switch (type)
         {
             case ObjectType.Template:
-                new AttributeSet().Include(given.Only(KmipTag.Attribute).Items.Select(KmipAttribute.Read)); // Checks.
+                // Validate all attributes in a throwaway set. Only the names describe the template itself.
+                new AttributeSet().Include(given.Only(KmipTag.Attribute).Items.Select(KmipAttribute.Read));
                 attributes.Include(given.Items.Select(KmipAttribute.Read).Where(entry => entry.Value.Tag == Name));
                 return given;
             case ObjectType.Certificate:
@@ -116,6 +117,7 @@ public static class ObjectContent
 
     private static KmipTag TagOf(ObjectType type) => Enum.Parse<KmipTag>(type.ToString());
 
+    // Checks a client's KeyBlock, adds the attributes that follow from it, and returns the object to store.
     private static Ttlv ReadBlock(Ttlv given, AttributeSet attributes)
     {
         // pg_tde sends a KeyCompressionType with AES keys. It only describes the points of EC keys, which are stored as they come.

@@ -30,7 +30,8 @@ public sealed class AttributeSet
     /// <summary>Adds a value with the next index. The indexes of other values never change.</summary>
     public KmipAttribute Add(KmipAttribute added)
     {
-        _all.Add(added with { Index = _all.FindLast(attribute => attribute.Name == added.Name)?.Index + 1 ?? 0 });
+        var lastIndex = _all.FindLast(attribute => attribute.Name == added.Name)?.Index ?? -1;
+        _all.Add(added with { Index = lastIndex + 1 });
         return _all[^1];
     }
 

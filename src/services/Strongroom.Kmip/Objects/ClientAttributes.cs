@@ -51,7 +51,7 @@ public static class ClientAttributes
         }
 
         var given = isV1 ? KmipAttribute.Read(payload.Require(KmipTag.Attribute)) : Unwrap(payload.Require(NewAttribute, ItemType.Structure))!;
-        var isAdded = request.Operation == Operation.AddAttribute;
+        var isAdd = request.Operation == Operation.AddAttribute;
         if (!IsSettable(set, given, now))
         {
             throw given.Rule?.Settable == Settable.BeforeDate
@@ -59,15 +59,15 @@ public static class ClientAttributes
                 : ReadOnly(given);
         }
 
-        int? index = isV1 && !isAdded ? given.Index : null;
+        int? index = isV1 && !isAdd ? given.Index : null;
         var existing = Find(set, given.Name, index, current);
         var changed = existing switch
         {
-            [_, ..] when isAdded && given.Rule is { IsMultiple: false } => throw Refusals.Of(
+            [_, ..] when isAdd && given.Rule is { IsMultiple: false } => throw Refusals.Of(
                 Reason.AttributeSingleValued,
                 $"The object already has the attribute {given.Name}."
             ),
-            _ when isAdded => set.Add(given),
+            _ when isAdd => set.Add(given),
             [var old] => set.Replace(old, given.Value),
             [] when request.Operation == Operation.SetAttribute || given.Rule?.Settable == Settable.Stricter => set.Add(given),
             [] => throw NotFound(given.Name),
@@ -114,18 +114,18 @@ public static class ClientAttributes
     private static bool IsSettable(AttributeSet set, KmipAttribute given, DateTimeOffset now)
     {
         var tag = given.Value.Tag;
-        var lastState = tag == ActivationDate ? ObjectState.PreActive : ObjectState.Active;
+        var lastChangeableState = tag == ActivationDate ? ObjectState.PreActive : ObjectState.Active;
         var stricterValue = tag == Sensitive ? 1 : 0; // Sensitive = true, or Extractable = false
         return given.Rule?.Settable switch
         {
             null or Settable.Always => true, // A custom attribute has no rule.
-            Settable.BeforeDate => set.StateAt(now) <= lastState && !set.HasCome(tag, now),
+            Settable.BeforeDate => set.StateAt(now) <= lastChangeableState && !set.HasCome(tag, now),
             Settable.Stricter => given.Value.Number == stricterValue,
             _ => false,
         };
     }
 
-    // Whether it counts towards the limits. The other attributes are few and small, and mostly set by the server.
+    // The attributes that don't count are few and small, and mostly set by the server.
     private static bool IsLimited(KmipAttribute attribute) => attribute.Rule is null or { Settable: Settable.Always } or { IsOfCertificate: true };
 
     private static void RequireCount(AttributeSet set)

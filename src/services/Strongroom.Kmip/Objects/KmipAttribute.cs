@@ -16,7 +16,6 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
     /// <summary>Null for a custom attribute.</summary>
     internal AttributeRule? Rule => AttributeRule.ByTag.GetValueOrDefault(Value.Tag);
 
-    /// <summary>Whether only servers set this attribute.</summary>
     public bool IsOfServer => Rule?.Settable == Settable.Never;
 
     public bool IsOfCertificate => Rule?.IsOfCertificate == true;
@@ -42,7 +41,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
             _ => NamePart(item),
         };
 
-    /// <summary>Whether a version has this attribute. 1.x lacks Key Format Type and names with a vendor.</summary>
+    /// <summary>KMIP 1.x lacks Key Format Type, and names with a vendor, which contain a line feed.</summary>
     public bool IsIn(int version) => Versions.Has(version, Value.Tag) && (version >= Versions.V2_0 || (!Name.Contains('\n') && Value.Tag != KeyFormatType));
 
     public Ttlv Write(int version)
@@ -94,10 +93,10 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         }
 
         // Records have a certificate's attributes as custom ones of OwnVendor. A line feed separates vendor and name.
-        var standard = name.Split('\n') is [OwnVendor, var ownName] ? ownName : "";
-        if (AttributeRule.ByName.TryGetValue(standard, out rule) && rule.IsOfCertificate && rule.Type == value.Type)
+        var bareName = name.Split('\n') is [OwnVendor, var ownName] ? ownName : "";
+        if (AttributeRule.ByName.TryGetValue(bareName, out rule) && rule.IsOfCertificate && rule.Type == value.Type)
         {
-            return new(standard, value.As(rule.Tag), index);
+            return new(bareName, value.As(rule.Tag), index);
         }
 
         var isCustom = name.StartsWith("x-", StringComparison.Ordinal) || name.Contains('\n');

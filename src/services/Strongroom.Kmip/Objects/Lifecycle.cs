@@ -17,7 +17,6 @@ public static class Lifecycle
             var stored => stored,
         };
 
-    /// <summary>Adds the attributes that every new object has.</summary>
     /// <param name="isGenerated">False if a client has registered the object.</param>
     public static void Begin(this AttributeSet set, string id, bool isGenerated, DateTimeOffset now)
     {
@@ -125,22 +124,23 @@ public static class Lifecycle
     /// <param name="offset">Seconds until the replacement becomes active. Its other dates move equally. Null keeps all dates.</param>
     public static AttributeSet Inherit(this AttributeSet old, long? offset, DateTimeOffset now)
     {
-        var set = AttributeSet.Read(old.Write());
+        var copy = AttributeSet.Read(old.Write());
         var isRevoked = old[RevocationReason] is not null;
-        set.Remove(attribute => attribute.IsOfServer || attribute.Value.Tag is Link or Fresh || (attribute.Value.Tag == DeactivationDate && isRevoked));
+        copy.Remove(attribute => attribute.IsOfServer || attribute.Value.Tag is Link or Fresh);
+        copy.Remove(attribute => attribute.Value.Tag == DeactivationDate && isRevoked);
         if (offset is { } seconds)
         {
             var activation = now.ToUnixTimeSeconds() + seconds;
             var shift = unchecked(activation - (old[ActivationDate]?.Number ?? activation));
-            foreach (var date in set.All.Where(attribute => attribute.Rule?.Settable == Settable.BeforeDate).ToArray())
+            foreach (var date in copy.All.Where(attribute => attribute.Rule?.Settable == Settable.BeforeDate).ToArray())
             {
-                set.Set(Ttlv.Of(date.Value.Tag, ItemType.DateTime, unchecked(date.Value.Number + shift)));
+                copy.Set(Ttlv.Of(date.Value.Tag, ItemType.DateTime, unchecked(date.Value.Number + shift)));
             }
 
-            set.Set(Ttlv.Of(ActivationDate, ItemType.DateTime, activation));
+            copy.Set(Ttlv.Of(ActivationDate, ItemType.DateTime, activation));
         }
 
-        return set;
+        return copy;
     }
 
     internal static bool HasCome(this AttributeSet set, KmipTag date, DateTimeOffset now) => set[date]?.Number <= now.ToUnixTimeSeconds();

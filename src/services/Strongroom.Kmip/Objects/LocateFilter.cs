@@ -10,7 +10,7 @@ public sealed class LocateFilter
     private const int Destroyed = 4;
 
     private readonly ILookup<string, Ttlv> _wanted;
-    private readonly int _storage;
+    private readonly int _storageMask;
 
     public LocateFilter(Ttlv request)
     {
@@ -22,8 +22,8 @@ public sealed class LocateFilter
         Ttlv[] conditions = [.. direct, .. inTemplate, .. inAttributes, .. onlyFresh];
         _wanted = conditions.Select(KmipAttribute.Read).ToLookup(entry => entry.Name, entry => entry.Value);
         var mask = request.Count(StorageStatusMask) ?? 0;
-        _storage = mask > 0 ? mask : Online;
-        var hasUnknownStorage = _storage >= 2 * Destroyed; // Destroyed is the mask's highest bit.
+        _storageMask = mask > 0 ? mask : Online;
+        var hasUnknownStorage = _storageMask >= 2 * Destroyed; // Destroyed is the mask's highest bit.
         if (conditions.Length > MaxConditions || hasUnknownStorage || _wanted.Contains("Usage Limits"))
         {
             throw Refusals.Of(
@@ -64,7 +64,7 @@ public sealed class LocateFilter
     }
 
     public bool Matches(byte[] attributes, bool isDestroyed, DateTimeOffset now) =>
-        (_storage & (isDestroyed ? Destroyed : Online)) != 0 && (_wanted.Count == 0 || HasWanted(new ShownAttributes(attributes, now)));
+        (_storageMask & (isDestroyed ? Destroyed : Online)) != 0 && (_wanted.Count == 0 || HasWanted(new ShownAttributes(attributes, now)));
 
     private string Describe(IGrouping<string, Ttlv> condition) =>
         condition.Key switch
@@ -90,5 +90,6 @@ public sealed class LocateFilter
         return Array.TrueForAll(wanted, condition => Array.Exists(values, value => Meets(value, condition)));
     }
 
+    // A usage mask matches if it has at least the wanted bits.
     private static bool Meets(Ttlv value, Ttlv wanted) => wanted.Tag == CryptographicUsageMask ? (wanted.Number & ~value.Number) == 0 : value.Includes(wanted);
 }

@@ -6,7 +6,7 @@ namespace Strongroom.Kmip.Objects;
 public sealed class ShownAttributes
 {
     private readonly AttributeSet _set;
-    private readonly bool _usesNewerAttributes;
+    private readonly bool _usesNewerAttributes; // Whether a client has set an attribute that KMIP 1.1 lacks.
 
     public ShownAttributes(byte[] stored, DateTimeOffset now)
     {

@@ -34,7 +34,7 @@ public static class Usage
 
     public static bool ForbidsGet(this AttributeSet set) => set.IsFalse(Extractable) || set.IsTrue(Sensitive);
 
-    /// <summary>Allows Get again. A key that was generated with the ban keeps it, as no client needs its Get.</summary>
+    /// <summary>Allows Get again, unless the key was generated without it: no client needs to get such a key.</summary>
     public static void AllowGet(this AttributeSet set)
     {
         var staysSensitive = set.IsTrue(AlwaysSensitive);
@@ -60,6 +60,7 @@ public static class Usage
         }
     }
 
+    /// <summary>Runs KMIP's operation Check: throws if the object does not allow the use that is asked about.</summary>
     public static void Check(this AttributeSet set, Ttlv request, DateTimeOffset now)
     {
         if (request.Find(CryptographicUsageMask, ItemType.Integer) is { Number: not 0 } mask)

@@ -12,11 +12,11 @@ internal sealed record AccessPage((Caller Caller, bool IsAnySession)[] Callers, 
     /// <param name="call">Has Limit, and can have Offset and Text.</param>
     public static AccessPage Of(AwsCall call, KeyPermissions permissions, (Caller Caller, bool IsAnySession)[] callers, KeyPermission[] ofClients)
     {
-        var text = call.Input.OptionalText("Text") ?? "";
+        var searchText = call.Input.OptionalText("Text") ?? "";
         var clients = ofClients.ToLookup(permission => permission.Principal);
         var matches = callers
             .GroupBy(entry => Partitions.Shown(entry.Caller.PrincipalArn, call.Region))
-            .Where(principal => principal.Key.Split(':', 6)[^1].Contains(text, StringComparison.OrdinalIgnoreCase))
+            .Where(principal => principal.Key.Split(':', 6)[^1].Contains(searchText, StringComparison.OrdinalIgnoreCase))
             .Where(principal => clients.Contains(principal.Key) || principal.Any(entry => permissions.HasAny(entry.Caller, entry.IsAnySession)))
             .OrderBy(principal => principal.Key, StringComparer.Ordinal)
             .ToArray();

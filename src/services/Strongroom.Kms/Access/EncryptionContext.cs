@@ -8,21 +8,15 @@ namespace Strongroom.Kms.Access;
 /// of entries (2 bytes, big-endian). The entries follow, sorted by the UTF-8 bytes of their names. Each entry has the length of the
 /// name (2 bytes), the name, the length of the value (2 bytes) and the value. An empty context is the same as none: it has no bytes.
 /// </summary>
-internal sealed class EncryptionContext
+internal sealed class EncryptionContext(Dictionary<string, string> entries, byte[] canonical)
 {
     private const int MaxCanonicalLength = 8192;
 
-    private EncryptionContext(Dictionary<string, string> entries, byte[] canonical)
-    {
-        Entries = entries;
-        Canonical = canonical;
-    }
-
     public static EncryptionContext None { get; } = new([], []);
 
-    public Dictionary<string, string> Entries { get; }
+    public Dictionary<string, string> Entries { get; } = entries;
 
-    public byte[] Canonical { get; }
+    public byte[] Canonical { get; } = canonical;
 
     /// <exception cref="AwsException">The context is too long.</exception>
     public static EncryptionContext Read(JsonObject input, string member = "EncryptionContext") => Of(input[member] as JsonObject);

@@ -39,7 +39,7 @@ internal sealed class GrantSummary
         }
     }
 
-    /// <summary>A constraint of these grants is met by no encryption context.</summary>
+    /// <summary>The reduced grants. A constrained one has a placeholder constraint that no request meets.</summary>
     public KeyGrants Grants { get; } = KeyGrants.None;
 
     public static GrantSummary Of(KeyGrants grants) => Summaries.GetValue(grants, static all => new(all));
@@ -47,6 +47,7 @@ internal sealed class GrantSummary
     /// <summary>Returns the real constraints of one of <see cref="Grants"/> in words, and a hash of all of them. Both are empty if it has none.</summary>
     public (string Words, string Hash) ConstraintsOf(GrantRecord grant) => _constraints.GetValueOrDefault(grant.Id, ("", ""));
 
+    // Completes the sentence "if the encryption context…". Null if the grant accepts every context.
     private static string? Describe(GrantRecord grant)
     {
         if (grant.ContextEquals is { Count: 0 })

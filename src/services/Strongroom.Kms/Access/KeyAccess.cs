@@ -19,7 +19,6 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
 
     public KmsKeyReference Parse(string name, AwsCall call, bool takesAlias) => KmsKeyReference.Parse(name, call, takesAlias, IsForTests ? state : null);
 
-    /// <summary>Returns the key that the request's member KeyId names, for the request's own operation.</summary>
     public KnownKey Require(AwsCall call, EncryptionContext? context = null) => Require(call, call.Operation, call.Input.Text("KeyId"), context);
 
     /// <summary>Finds a key by id, alias or ARN, and checks it by the <see cref="OperationRule"/>.</summary>
@@ -176,7 +175,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
 
         return (grants, outlook) =>
         {
-            // In the worst case, the context is empty and meets no grant's constraint. Null ignores constraints.
+            // The worst case is an empty context, which meets no grant's constraint. A null context skips that check.
             var assumesEmptyContext = outlook.IsWorst && rule.Usage == KeyKinds.EncryptDecrypt;
             var assumed = context ?? (assumesEmptyContext ? EncryptionContext.None : null);
             var decisions = (call.Rights.Forecast(request, outlook), key.Policy.For(outlook).Decide(call.Caller, request));
@@ -206,17 +205,17 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         });
     }
 
-    /// <summary>A filter before <see cref="FindPossible"/>. False: the caller certainly can't use the key.</summary>
+    /// <summary>Returns a quick test that is false if the user certainly can't use a key for cryptography.</summary>
     public Predicate<KeyView> PrepareUseTest(AwsCall user, Known known)
     {
         var call = user with { Rights = user.Rights.Of(user.Caller) };
         var outlook = new Outlook(known & ~Known.Alias) { IsForAllActions = true };
-        var decideOwn = call.Rights.PrepareForecasts(outlook with { IgnoresActions = true });
+        var decideByCaller = call.Rights.PrepareForecasts(outlook with { IgnoresActions = true });
         return view =>
         {
             SetConditions(call, "DescribeKey", view.Key.Record, context: null, alias: null, view.Aliases);
             var anyAction = new PolicyRequest(Action: "", view.Key.Arn, call.Rights.Context);
-            if (!view.Grants.ById.IsEmpty || decideOwn(anyAction) == Decision.Allowed)
+            if (!view.Grants.ById.IsEmpty || decideByCaller(anyAction) == Decision.Allowed)
             {
                 return true;
             }
@@ -250,6 +249,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return [.. ofCaller.Concat(ofKey).Where(KeyPermissions.IsDenial)];
     }
 
+    // Sets the condition values and evaluates policies and grants. Returns why access is denied, or null.
     private string? RefusalOf(AwsCall call, string operation, KnownKey key, EncryptionContext? context, string? alias)
     {
         // Operations without a key usage always get the values, because they may check further policies.
@@ -288,9 +288,8 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             return null;
         }
 
-        return byKey.AllowsAccount
-            ? $"because no identity-based policy allows the kms:{operation} action"
-            : $"because no resource-based policy allows the kms:{operation} action";
+        var policyKind = byKey.AllowsAccount ? "identity-based" : "resource-based";
+        return $"because no {policyKind} policy allows the kms:{operation} action";
     }
 
     /// <summary>Whether policies allow an operation without any grant. The values of the request's condition keys must already be set.</summary>

@@ -29,11 +29,11 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
 
         var seesGrants = access.Allows(call with { Rights = call.Rights.ForOtherResource() }, "ListGrants", current.Key);
         var seesClients = call.Rights.ForOtherResource().Decide("kms:ListKmipClients", "*") == Decision.Allowed;
-        string[] lacking = seesGrants ? [] : ["kms:ListGrants"];
-        lacking = seesClients ? lacking : [.. lacking, "kms:ListKmipClients"];
+        string[] missingPermissions = seesGrants ? [] : ["kms:ListGrants"];
+        missingPermissions = seesClients ? missingPermissions : [.. missingPermissions, "kms:ListKmipClients"];
         current = seesGrants ? current : current with { Grants = KeyGrants.None };
         var proposed = call.Input["Change"] is JsonObject change ? WithChange(call, current, change) : current;
-        return await RunUnderLockAsync(() => Describe(call, current, proposed, lacking, cancel), cancel);
+        return await RunUnderLockAsync(() => Describe(call, current, proposed, missingPermissions, cancel), cancel);
     }
 
     public static async Task<T> RunUnderLockAsync<T>(Func<T> report, CancellationToken cancel)
@@ -96,7 +96,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
     private static string Shorten(string conditions) =>
         conditions.Length > MaxConditionsLength ? $"{conditions[..MaxConditionsLength]}… and more conditions" : conditions;
 
-    // Returns the permissions that the second list has neither without conditions (basis "") nor on the same basis.
+    // Returns the permissions of `first` that `second` has neither unconditionally (basis "") nor on the same terms.
     private static KeyPermission[] OnlyInFirst(KeyPermission[] first, KeyPermission[] second)
     {
         var inSecond = second.Select(entry => (entry.Principal, entry.Operation, entry.Basis)).ToHashSet();

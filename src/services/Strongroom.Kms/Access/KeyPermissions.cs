@@ -30,8 +30,8 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
             cancel.ThrowIfCancellationRequested();
             var name = Shown(isAnySession ? caller.RoleArn! : caller.Arn);
             var role = isAnySession || caller.RoleArn is null ? null : Shown(caller.RoleArn);
-            var found = FindAll(caller, _rules, KnownOf(isAnySession));
-            permissions.AddRange(found.Select(permission => permission with { Principal = name, Role = role }));
+            var unnamed = FindAll(caller, _rules, KnownOf(isAnySession));
+            permissions.AddRange(unnamed.Select(permission => permission with { Principal = name, Role = role }));
         }
 
         return permissions;
@@ -50,11 +50,9 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
         });
     }
 
-    /// <summary>Returns a caller's permissions for the cryptographic operations of the key.</summary>
     public IEnumerable<KeyPermission> OfUse(Caller caller, bool isAnySession) =>
         FindAll(caller, Array.FindAll(_rules, rule => rule.Usage is not null), KnownOf(isAnySession));
 
-    /// <summary>Whether a caller can change the key's policy, and so administers the key.</summary>
     public bool Administers(Caller caller, bool isAnySession) => Find(caller, OperationRule.Of("PutKeyPolicy"), KnownOf(isAnySession)) is not null;
 
     /// <summary>Lists the most that callers of other accounts could get. Their own policies decide the rest, and are not shown.</summary>
@@ -148,24 +146,24 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
         var names = NamesFor(call, rule);
         var allowed = names
             .Select(name => (Name: name ?? "its id", Permission: FindForName(call, rule, name, known)))
-            .Where(way => way.Permission is not null)
+            .Where(naming => naming.Permission is not null)
             .ToArray();
         if (allowed is [] || LimitOf(call, rule, allowed[0].Permission!.Through) is not { } limit)
         {
             return null;
         }
 
-        var namesByConditions = allowed.GroupBy(way => way.Permission!.Conditions, way => way.Name).ToArray();
+        var namesByConditions = allowed.GroupBy(naming => naming.Permission!.Conditions, naming => naming.Name).ToArray();
         var only = namesByConditions.Length == 1 ? "only " : "";
         var isSameForAllNames = namesByConditions.Length == 1 && allowed.Length == names.Length;
         var words = isSameForAllNames ? [namesByConditions[0].Key] : namesByConditions.Select(Describe);
         var conditions = string.Join("; ", words.Append(limit).Where(text => text.Length > 0));
-        var through = Array.Exists(allowed, way => way.Permission!.Through == ByPolicies) ? ByPolicies : ByGrant;
-        var basis = conditions + string.Concat(allowed.Select(way => way.Permission!.Basis).Distinct());
+        var through = Array.Exists(allowed, naming => naming.Permission!.Through == ByPolicies) ? ByPolicies : ByGrant;
+        var basis = conditions + string.Concat(allowed.Select(naming => naming.Permission!.Basis).Distinct());
         return new(Principal: "", through, rule.Operation, conditions, basis);
 
-        string Describe(IGrouping<string, string> way) =>
-            $"{only}if the call names the key by {string.Join(" or ", way)}{(way.Key is "" ? "" : $", {way.Key}")}";
+        string Describe(IGrouping<string, string> naming) =>
+            $"{only}if the call names the key by {string.Join(" or ", naming)}{(naming.Key is "" ? "" : $", {naming.Key}")}";
     }
 
     // The permission if the call names the key by this alias (null: by id). Null if even the best case is refused.
@@ -241,7 +239,7 @@ internal sealed class KeyPermissions(AwsCall asking, KeyAccess access, KeyView v
             == Decision.Allowed;
     }
 
-    // Describes the conditions that the outlook leaves undecided. A forecast must have set the condition values.
+    // Returns two lists: for the caller's policies, and for the key's. A forecast must have set the condition values.
     private string[][] OpenConditions(AwsCall call, Outlook outlook)
     {
         var request = new PolicyRequest(outlook.Action!, _view.Key.Arn, call.Rights.Context);

@@ -53,7 +53,7 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
 
         if (isAlias)
         {
-            return new KmsKeyReference(account, null, resource);
+            return new KmsKeyReference(account, Id: null, resource);
         }
 
         if (IsId(resource))
@@ -72,9 +72,8 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
         && !text.StartsWith(AliasPrefix, StringComparison.Ordinal)
         && !text.StartsWith("arn:", StringComparison.Ordinal);
 
-    /// <summary>
-    /// Emulators accept any text as a key id, but the HSMs need 16 bytes. Committed ciphertexts contain the result, so this function must never change.
-    /// </summary>
+    /// <summary>Hashes a name to a key id: emulators accept any text as an id, but the HSMs need 16 bytes.</summary>
+    /// <remarks>Committed ciphertexts contain the result, so this function must never change.</remarks>
     public static string IdOfName(string name) =>
         IsId(name) ? name : new Guid(SHA256.HashData(Encoding.UTF8.GetBytes(name)).AsSpan(0, 16), bigEndian: true).ToString();
 

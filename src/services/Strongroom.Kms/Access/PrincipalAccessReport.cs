@@ -8,7 +8,7 @@ namespace Strongroom.Kms.Access;
 /// </summary>
 internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
 {
-    // Each key takes about a hundred decisions. The keys that name the principal are checked first.
+    // Each key takes about a hundred decisions.
     private const int MaxChecked = 1000;
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
@@ -53,7 +53,7 @@ internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
         var entries =
             from candidate in ordered.Take(MaxChecked)
             let isNamed = candidate.InPolicy || candidate.InGrant
-            let permissions = Find(candidate.View, isNamed)
+            let permissions = FindPermissions(candidate.View, isNamed)
             where isNamed || permissions.Length > 0
             select new JsonObject
             {
@@ -72,7 +72,7 @@ internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
 
         bool IsPrincipal((Caller Caller, bool IsAnySession) other) => other.Caller.PrincipalId == caller.PrincipalId;
 
-        KeyPermission[] Find(KeyView view, bool isNamed)
+        KeyPermission[] FindPermissions(KeyView view, bool isNamed)
         {
             var permissions = new KeyPermissions(call, access, view);
             var callers = isNamed ? call.Rights.CallersOf(account, permissions.Named).Where(IsPrincipal) : [principal];

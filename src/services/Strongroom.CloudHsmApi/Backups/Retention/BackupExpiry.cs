@@ -13,7 +13,6 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
     // An extra backup stays until this many newer backups exist. That takes at least an hour.
     private const int KeptExtras = 6;
 
-    /// <summary>The next step of a backup; null if there is none.</summary>
     /// <param name="isWriting">Whether this process is writing the backup with this id.</param>
     public Func<CancellationToken, Task>? Next(BackupEntry backup, Func<string, bool> isWriting)
     {
@@ -34,7 +33,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
         }
         catch (IOException failed) when (RepositoryFailures.IsRefusedDeletion(failed))
         {
-            // That is the recommended set-up, so it is not a failure. `strongroom doctor` names the backup.
+            // Not an error: a repository should refuse deletions. `strongroom doctor` names the backup.
             records.ChangeBackup(backup.Backup, entry =>
                 entry with
                 {
@@ -54,7 +53,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
     private static IEnumerable<BackupEntry> NewerThan(ApiRecord record, BackupEntry backup) =>
         record.Find(backup.Content) is { } cluster ? record.BackupsOf(cluster).SkipWhile(other => other.Backup != backup.Backup).Skip(1) : [];
 
-    // The backup is not deleted immediately. As in AWS, an administrator who shortened the retention period by mistake can still restore it.
+    // Only schedules the deletion. As in AWS, an admin who shortened the retention by mistake can restore the backup.
     private Task ExpireAsync(BackupEntry backup)
     {
         var deletion = time.GetUtcNow() + DeletionNotices.Period;
@@ -146,7 +145,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
     {
         if (files.RepositoryOf(newer) is null)
         {
-            return true;
+            return true; // Without a repository, no backup is uploaded.
         }
 
         // A backup that waits for its upload replaces only one that also waits.

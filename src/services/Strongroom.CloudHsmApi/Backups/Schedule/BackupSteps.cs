@@ -46,11 +46,8 @@ internal sealed class BackupSteps(
 
     public DateTimeOffset Now => time.GetUtcNow();
 
-    /// <summary>
-    /// Whether an active cluster needs a backup: it has none, its newest regular one is a day old, its newest one is damaged or lacks the KMS, or its HSMs,
-    /// their roots or its repository have changed. A new automatic backup is the newest, whatever its date is. So a
-    /// clock that was set forward and back causes only one backup.
-    /// </summary>
+    // Whether an active cluster needs a regular backup. A new automatic backup counts as the newest, whatever its date
+    // is. So a clock that was set forward and back causes only one backup.
     public bool IsDue(ClusterEntry cluster)
     {
         if (cluster is not { IsDeployed: true, Stage: ClusterStage.Active })
@@ -149,18 +146,19 @@ internal sealed class BackupSteps(
     /// <summary>Finds backups that commands have written to the regions' folders, and adds them to the API's records.</summary>
     public void FollowFiles()
     {
-        if (files.FindBackups(records.Current.Backups.Select(backup => backup.Backup).ToHashSet()) is not { Count: > 0 } found)
+        var knownIds = records.Current.Backups.Select(backup => backup.Backup).ToHashSet();
+        if (files.FindBackups(knownIds) is not { Count: > 0 } foundFiles)
         {
             return;
         }
 
         records.Change(record =>
-            found
+            foundFiles
                 .Where(backup => record.Backups.All(known => known.Backup != backup.Backup))
                 .OrderBy(backup => backup.Written)
-                .Aggregate(record, (extended, backup) => extended.With(ToEntry(extended, backup)))
+                .Aggregate(record, (updated, backup) => updated.With(ToEntry(updated, backup)))
         );
-        foreach (var backup in records.Current.Backups.Where(backup => found.Any(file => file.Backup == backup.Backup)))
+        foreach (var backup in records.Current.Backups.Where(backup => foundFiles.Any(file => file.Backup == backup.Backup)))
         {
             regions.Hurry(backup);
         }
@@ -191,7 +189,6 @@ internal sealed class BackupSteps(
         };
     }
 
-    /// <summary>The next step of a backup; null if there is none.</summary>
     public Func<CancellationToken, Task>? Next(BackupEntry backup) =>
         backup is { State: BackupState.Creating, IsDeleted: false, Origin: { } origin }
             ? cancel => CopyAsync(backup, origin, cancel)
@@ -226,15 +223,19 @@ internal sealed class BackupSteps(
     }
 
     // Whether a root of trust changed since the last automatic backup. People then discard the secret that opens it.
-    private bool HasNewRoot(ClusterEntry cluster) =>
-        files.RootVersions(HsmsOf(cluster)).Except(records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound)?.RootVersions ?? []).Any();
+    private bool HasNewRoot(ClusterEntry cluster)
+    {
+        var currentRoots = files.RootVersions(HsmsOf(cluster));
+        var lastAutomatic = records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound);
+        return currentRoots.Except(lastAutomatic?.RootVersions ?? []).Any();
+    }
 
     // Whether the repository or its key differs from the one in the last backup, which a restored cluster would use.
     // Automatic backups are preferred, because a found file can be older than the settings that were noted for it.
     private bool HasNewRepository(ClusterEntry cluster)
     {
-        var named = records.Current.BackupsOf(cluster).Where(backup => backup.NamedStore is not null).ToArray();
-        var last = named.LastOrDefault(backup => !backup.IsFound) ?? named.FirstOrDefault();
+        var withRepository = records.Current.BackupsOf(cluster).Where(backup => backup.NamedStore is not null).ToArray();
+        var last = withRepository.LastOrDefault(backup => !backup.IsFound) ?? withRepository.FirstOrDefault();
         if (last is null)
         {
             return false;
@@ -248,7 +249,7 @@ internal sealed class BackupSteps(
     private bool NeedsKms(ClusterEntry cluster, BackupEntry last) =>
         last switch
         {
-            { HasKms: not false } => false,
+            { HasKms: true or null } => false, // Null: an earlier release did not record it.
             { KmsFault: null } => files.HasKms(cluster.Cluster),
             _ => IsPast(last.Created, RetryKmsAfter) && records.Current.BackupsOf(cluster).SkipLast(1).LastOrDefault()?.KmsFault is null,
         };
@@ -260,6 +261,7 @@ internal sealed class BackupSteps(
         && !files.HasKms(cluster.Cluster)
         && records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound) is { KmsFault: not null };
 
+    // Also true if the time is that far in the future, which happens after the clock was set back.
     private bool IsPast(DateTimeOffset then, TimeSpan wait) => (Now - then).Duration() >= wait;
 
     private string[] HsmsOf(ClusterEntry cluster)

@@ -20,10 +20,8 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
     // Separate from the troubles of other steps, because a new backup or a new repository ends the pause after a failure.
     private readonly Troubles _troubles = new(time);
 
-    /// <summary>The next step of a region; null if there is none.</summary>
     public Func<CancellationToken, Task>? Next(string region) => IsDue(region) ? cancel => StoreAsync(region, cancel) : null;
 
-    /// <summary>Makes the next step of a backup's repository due now.</summary>
     public void Hurry(BackupEntry backup) => _lastUsed.TryRemove(files.RepositoryOf(backup) ?? "", out _);
 
     private bool IsDue(string region)
@@ -39,8 +37,8 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
     private async Task StoreAsync(string region, CancellationToken cancel)
     {
         var version = files.RepositoryVersion(region);
-        var previousVersion = _versions.GetOrAdd(region, version);
-        if (previousVersion != version)
+        var hasRepositoryChanged = _versions.GetOrAdd(region, version) != version;
+        if (hasRepositoryChanged)
         {
             ForgetChecks(region);
         }
@@ -57,7 +55,8 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
         {
             log.StepFailed(region, error.Message);
             _troubles.Add(region, error.Message);
-            StoreFault(region, new RepositoryFault(region, error.Message, [.. inRepository.Where(files.IsWaiting).Select(backup => backup.Backup)]));
+            var waitingForUpload = inRepository.Where(files.IsWaiting).Select(backup => backup.Backup);
+            StoreFault(region, new RepositoryFault(region, error.Message, [.. waitingForUpload]));
             return;
         }
 
