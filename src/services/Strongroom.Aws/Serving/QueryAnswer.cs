@@ -22,7 +22,9 @@ internal sealed class QueryAnswer(string service, string version)
             [$"{action}Result"] = result,
             ["ResponseMetadata"] = new JsonObject { ["RequestId"] = requestId },
         };
-        return WriteAsync(http, StatusCodes.Status200OK, json: new JsonObject { [name] = members }, name, members);
+        return WantsJson(http)
+            ? WriteAsync(http, StatusCodes.Status200OK, new JsonObject { [name] = members })
+            : WriteAsync(http, StatusCodes.Status200OK, Element(name, members));
     }
 
     public Task WriteErrorAsync(HttpContext http, string requestId, int status, string code, string message)
@@ -37,7 +39,7 @@ internal sealed class QueryAnswer(string service, string version)
             },
             ["RequestId"] = requestId,
         };
-        return WriteAsync(http, status, json: members, xmlRoot: "ErrorResponse", xmlContent: members);
+        return WantsJson(http) ? WriteAsync(http, status, members) : WriteAsync(http, status, Element("ErrorResponse", members));
     }
 
     // Accept must be exactly JSON. Some SDKs that expect XML list JSON among other types by default.
@@ -55,9 +57,13 @@ internal sealed class QueryAnswer(string service, string version)
             _ => new(_space + name, Printable(value.ToString())),
         };
 
-    private async Task WriteAsync(HttpContext http, int status, JsonObject json, string xmlRoot, JsonObject xmlContent)
+    private static Task WriteAsync(HttpContext http, int status, JsonObject answer) => WriteAsync(http, status, Json, JsonText.Bytes(answer));
+
+    private static Task WriteAsync(HttpContext http, int status, XElement answer) =>
+        WriteAsync(http, status, "text/xml", Encoding.UTF8.GetBytes(answer.ToString()));
+
+    private static async Task WriteAsync(HttpContext http, int status, string type, byte[] content)
     {
-        var (type, content) = WantsJson(http) ? (Json, JsonText.Bytes(json)) : ("text/xml", Encoding.UTF8.GetBytes(Element(xmlRoot, xmlContent).ToString()));
         http.Response.StatusCode = status;
         await http.Response.WriteBodyAsync(type, content, http.RequestAborted);
     }

@@ -106,7 +106,7 @@ public sealed class KmsRepair(
             setAside = (await _kms.AskAsync(new() { Forget = [client] }, cancel)).SetAside;
         }
 
-        if (setAside is [])
+        if (setAside is null or [])
         {
             progress.Line($"No {(clients is [] ? "" : "other ")}records of the KMS were set aside.");
             return;

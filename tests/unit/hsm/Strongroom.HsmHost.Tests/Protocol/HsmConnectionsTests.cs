@@ -15,7 +15,7 @@ public sealed class HsmConnectionsTests
         await using var late = new ScriptedStream().Connect(hsm);
         ofKms.Lane = Lane.AsymmetricKms;
         connections.Add(busy);
-        connections.Add(ofKms, beside: busy);
+        connections.Add(ofKms, sibling: busy);
         connections.Add(idle);
         connections.Add(idle);
         _ = ScriptedStream.CallAsync(busy, 1, CallKind.Home);
@@ -32,7 +32,7 @@ public sealed class HsmConnectionsTests
         Assert.Same(busy, connections.Pick(Lane.AsymmetricKms));
 
         connections.Retire();
-        connections.Add(late, beside: busy);
+        connections.Add(late, sibling: busy);
         Assert.Equal((false, false), (busy.IsUsable, late.IsOpen));
         Assert.Null(connections.Pick());
     }
